@@ -1455,6 +1455,7 @@ releases:
           follows it. To limit what a failover may lose, set that label.
         - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
           application with standby copies will be down.'
+        - '``history`` is faster with thousands of deployments.'
       release_summary: Large databases are no longer frozen in vain.
     fragments:
       - 2.2.0.yml

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from lab import hosts as lab_hosts
 
 from bench import (
-    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, history, move,
+    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, growth, history, move,
     proxy, release, replicas, sampling, scale, score, through, wal, watcher,
 )
 
@@ -43,6 +43,7 @@ BENCHMARKS = {
     "lost-writes": Benchmark(history.lost_writes, needs_hosts=True),
     "archive": Benchmark(archive.memory, needs_hosts=False),
     "history": Benchmark(history.listing, needs_hosts=False),
+    "growth": Benchmark(growth.run, needs_hosts=False),
     "decide": Benchmark(decide.run, needs_hosts=True),
     "failover": Benchmark(failover.run, needs_hosts=True),
     "drain": Benchmark(drain.run, needs_hosts=True),

@@ -239,7 +239,8 @@ class HostFiles(DataFiles):
         path = os.path.join(self._folder, name + '.json')
         try:
             with open(path + '.new', 'w', encoding='utf-8') as stream:
-                json.dump(content, stream)
+                # json.dump does not use the encoder that is written in C.
+                stream.write(json.dumps(content))
                 stream.flush()
                 os.fsync(stream.fileno())
             os.replace(path + '.new', path)

@@ -9,6 +9,7 @@ import contextlib
 import json
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from ...cluster.standby_copies import copies_of, keep_newest
 from ...errors import FilesError
@@ -36,6 +37,11 @@ class Step:
     point: Point
     idle: tuple[str, ...] = ()
 
+    @cached_property
+    def plain(self) -> list[object]:
+        """As the record has it."""
+        return [self.point.to_dict(), self.idle]
+
 
 class Timelines:
     """Any thread may call. Methods that name an application raise as the store does."""
@@ -52,6 +58,8 @@ class Timelines:
         # Those of this host's applications, as last read. They outlive the loss of the ring.
         self.known: dict[str, Timeline] = {
             name: Timeline.from_dict(each) for name, each in record.get('known', {}).items()}
+        # The same as the record has them. Each change writes all, but converts only one.
+        self._plain = {name: each.to_dict() for name, each in self.known.items()}
         self._steps = [Step(Point.from_dict(point), tuple(idle))
                        for point, idle in record.get('steps', ())]
         # {application: the id of its step that a command waits for}
@@ -133,6 +141,7 @@ class Timelines:
             self._steps = [*(each for each in self._steps if each not in gone),
                            Step(point, line.idle)]
         self.known = {**self.known, point.name: line}
+        self._plain[point.name] = line.to_dict()
         self._save()
 
     def save_again(self) -> None:
@@ -146,14 +155,14 @@ class Timelines:
         # A full disk must not cost a standby copy. The repository reports it.
         with contextlib.suppress(FilesError):
             self._files.write_record(_RECORD, {
-                'known': {name: each.to_dict() for name, each in self.known.items()},
-                'steps': [[each.point.to_dict(), each.idle] for each in self._steps]})
+                'known': self._plain, 'steps': [each.plain for each in self._steps]})
             self._is_saved = True
 
     def forget(self, name: str) -> None:
         """An application has left this host. Its Steps are still stored."""
         with self._lock:
             self.known = {key: each for key, each in self.known.items() if key != name}
+            self._plain.pop(name, None)
             self._hurried.drop(name)
             self._save()
 

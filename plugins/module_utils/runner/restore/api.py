@@ -33,6 +33,7 @@ from ...data.history.points import (
     is_same_version,
     streams_of,
 )
+from ...data.history.version_labels import VersionLabels
 from ...data.ledger import Ledger
 from ...data.transfer.ssh import SshTransfer
 from ...data.wal.logs import FleetLogs
@@ -462,19 +463,12 @@ def _is_due(copy: Point | None, history: History) -> bool:
     return copy is not None and copy.why != PERIODIC and copy.id not in history.places
 
 
-def _label(point: Point, versions: Sequence[Point]) -> str:
-    """The images of a point. If several versions have these, also the id of its own."""
-    alike = [each for each in versions if each.version == point.version]
-    own = [each for each in alike if is_same_version(each, point)]
-    return '%s (%s)' % (point.version, own[0].id) if 0 < len(own) < len(alike) else point.version
-
-
 def _application(points: Sequence[Point], branch: Branch, history: History,
                  exists: bool, exact: Sequence[tuple[int, int]]) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
     name, own = branch.head.name, {each.id for each in branch.past}
     runs = {(as_deployed(run) if run[0].step else run[0]).id: run for run in deployments(points)}
-    versions = [each for each in points if each.id in runs]
+    labels = VersionLabels([each for each in points if each.id in runs])
     shown: list[Answer] = []
     following, trial = None, history.trials.get(name)
     for each in reversed(points):
@@ -483,7 +477,7 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
             is_replaced = following is not None and not is_same_version(following, each)
             shown.append(dict(shown_point(each, history), health=last.health, changes=last.changes,
                               next_version=following.version if following and is_replaced else '',
-                              version_label=_label(each, versions),
+                              version_label=labels.of(each),
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following
     return {
