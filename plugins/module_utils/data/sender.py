@@ -69,14 +69,14 @@ class Sender:
                 if path and (not since_ns or self._local.has_changed(each, path, since_ns))}
 
     def converge(self, rounds: Rounds, send: Callable[[int], int],
-                 begin: Callable[[], None] = lambda: None) -> tuple[int, float]:
+                 begin: Callable[[], None] = lambda: None, since_ns: int = 0) -> tuple[int, float]:
         """Send data that is in use until little is left. Returns when the last round began, and
         its seconds.
 
         :param send: sends one round. Gets ``since_ns``, and returns the bytes sent.
         :param begin: is called before each round, and before memory is written to the disks.
         """
-        since_ns, began = 0, 0.0
+        began = 0.0
         for _round in range(rounds.most):
             began_ns, began = self._clock.wall() * 10**6, self._clock.monotonic()
             begin()

@@ -47,6 +47,7 @@ from ..verdict import Kind
 from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
 from .one_offs import OneOffs
+from .pause_budget import period_for
 from .pause_gate import PauseGate
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
@@ -352,15 +353,14 @@ class StandbyCopier:
         due = backups if asked or refresh else due
         shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
-            request, copies = self._request(workload, row)
-            old_s = max(period_s, copies.stretched_s)
+            request = self._request(workload, row)
             for each in shipments:
-                each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else old_s))
+                each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else 1))
             # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
             if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
                 more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
                 for each in more:
-                    each.attempt(lambda each: self._plan(each, workload, row, request, old_s / 2))
+                    each.attempt(lambda each: self._plan(each, workload, row, request, 0.5))
                 shipments.extend(each for each in more if each.is_open)
             if any(each.is_open for each in shipments):
                 self.copying.put(row.name, Meter())
@@ -407,7 +407,7 @@ class StandbyCopier:
         return bool(now.move) or (now.owner, now.instance, now.revision) != (row.owner, row.instance, row.revision) or self._is_suspended(row.name)
 
     def _request(self, workload, row):
-        """The creation request of a workload, and its StandbyCopies. :raises MoveRefused: its data must not replace the copies, or it has none."""
+        """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
         copies = copies_of(self._store, row.name)
         spec = kept(self._store, self._key, row.name, row.spec_hash)
         if copies.is_forced and workload.state in UP:
@@ -422,7 +422,7 @@ class StandbyCopier:
             raise MoveRefused('; '.join(against_copies(spec.request)))
         if not data_in(spec.request) and not spec.request['shared']:
             raise MoveRefused(_NO_DATA)
-        return spec.request, copies
+        return spec.request
 
     def _reject(self, seen, copy):
         """Let no failover start a StandbyCopy unasked. :param seen: the WorkloadRow of the containers that have other data."""
@@ -438,13 +438,14 @@ class StandbyCopier:
             raise _WrongData(verdict, name)
         return verdict
 
-    def _plan(self, shipment, workload, row, request, old_s):
-        """Close a _Shipment that is not needed. :param old_s: the age in seconds from which a copy is replaced."""
+    def _plan(self, shipment, workload, row, request, periods):
+        """Close a _Shipment that is not needed. :param periods: the age from which a copy is replaced."""
         key = (row.name, shipment.backup.host)
         if not data_in(request):
             shipment.is_open = False
             return
-        last = shipment.last = copies_of(self._store, row.name).hosts.get(shipment.backup.host)
+        copies = copies_of(self._store, row.name)
+        last = shipment.last = copies.hosts.get(shipment.backup.host)
         began, offset, before = self._clock.wall(), offset_ms(self._clock), self._offsets.get(key)
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
@@ -454,6 +455,8 @@ class StandbyCopier:
         is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
         if is_good and (last.instance, last.spec_hash, last.revision) == (row.instance, row.spec_hash, row.revision) and last.taken_at <= began:
             age_s = (began - last.taken_at) / 1000.0
+            # A restart has forgotten why a later pause failed, and may have brought the remedy. So only that of this copy counts.
+            old_s = periods * max(shipment.wait_s, min(copies.stretched_s, period_for(last.pause_ms)))
             # The final state of a stopped workload is copied at once.
             if age_s < old_s and row.desired_state == RUNNING:
                 # Made before this watcher started.
@@ -603,19 +606,29 @@ class StandbyCopier:
         compared = [each.slot for each in shipments if each.is_open and each.slot in doubted]
         # With its time, because a power cut before the copy is complete may leave right times on wrong bytes.
         self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}})
-        if last_s >= _DOUBTED_SHARE * self._settings.standby_pause_s:
-            paths = self._quiescer.without_snapshots(sender.changed(copied_data(request), containers, began_ns))
-            self._to_all(shipments if paths else (), lambda each: self._try_pause(each.backup, row, paths, began_ns))
+        is_in_doubt = last_s >= _DOUBTED_SHARE * self._settings.standby_pause_s and self._quiescer.without_snapshots(
+            sender.changed(copied_data(request), containers, began_ns))
+        if is_in_doubt:
+            def try_pause(since_ns):
+                changed = sender.changed(copied_data(request), containers, since_ns)
+                self._to_all(shipments, lambda each: self._try_pause(each.backup, row, changed, since_ns))
+                return 0
+
+            # As a round of its own. Otherwise the pause would have to read more than the trial has.
+            began_ns, _seconds = sender.converge(FOR_A_COPY, try_pause, since_ns=began_ns)
         return began_ns
 
-    def _try_pause(self, backup, row, paths, since_ns):
+    def _try_pause(self, backup, row, changed, since_ns):
         """Do the work of a pause while the workload runs. A round is no measure, because it does more. :raises _TooLong: it takes too long."""
-        began = self._clock.monotonic()
+        paths, began = self._quiescer.without_snapshots(changed), self._clock.monotonic()
         self._sender.send(backup, row.instance, paths, since_ns, is_paused=True, syncs_later=True)
         took_s = self._clock.monotonic() - began
-        self._sender.sync(backup, row.instance)
+        self._log.info('application %s: a pause for %s would take %.1f s', row.name, backup.host, took_s)
         if took_s > self._settings.standby_pause_s:
             raise _TooLong(self._quiescer.too_long(took_s))
+        if paths:
+            self._sender.sync(backup, row.instance)
+        self._sender.send(backup, row.instance, {number: path for number, path in changed.items() if number not in paths}, since_ns)
 
     def _must_compare(self, row, slot):
         """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""

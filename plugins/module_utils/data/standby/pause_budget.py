@@ -10,6 +10,7 @@ dies in a pause does not end its copies for half an hour.
 from __future__ import annotations
 
 import math
+import threading
 from collections.abc import Collection
 from typing import NamedTuple
 
@@ -18,6 +19,11 @@ from ...lib.notes import Notes
 from ...settings import Settings
 
 _SHARE = 0.02
+
+
+def period_for(pause_ms: int) -> float:
+    """The seconds that pay for a pause."""
+    return pause_ms / 1000 / _SHARE
 
 
 class _Account(NamedTuple):
@@ -33,18 +39,22 @@ class PauseBudget:
     def __init__(self, clock: Clock, settings: Settings) -> None:
         self._clock = clock
         self._settings = settings
-        # {application that is paused: since which monotonic second}, {application: its _Account}
-        self._began, self._accounts = Notes(), Notes()
+        # {application that is paused: since which monotonic second}
+        self._began: dict[str, float] = {}
+        # {application: its _Account}
+        self._accounts = Notes()
+        self._lock = threading.Lock()
 
     def begin(self, ident: str) -> None:
         """An application is being paused."""
-        self._began.put(ident, self._clock.monotonic())
+        self._began = {ident: self._clock.monotonic()}
 
     def end(self) -> None:
         """No application is paused any more. Can be repeated."""
         now = self._clock.monotonic()
-        for ident, began in self._began.all().items():
-            self._began.drop(ident)
+        with self._lock:
+            ended, self._began = self._began, {}
+        for ident, began in ended.items():
             saved_s = began - self._accounts.get(ident, _Account(paid=began)).paid
             # Only a pause that is not periodic begins in debt. Such pauses must not add up.
             saved_s = min(max(0.0, saved_s), self._settings.standby_pause_s / _SHARE)

@@ -42,7 +42,9 @@ class MissingServices:
         if event.action == 'start' or event.action == 'die' and event.labels.get('exitCode') != '0':
             self._ended.drop(key)
         # Watchtower ends a container with a signal, and may never create the next one.
-        elif (event.action == 'stop' or event.action == 'destroy' and is_meant if is_signalled
+        elif event.action == 'destroy' and is_signalled and not is_meant:
+            self._ended.drop(key)
+        elif (event.action in ('stop', 'destroy') if is_signalled
               else event.labels.get('exitCode') == '0'):
             self._ended.put(key, True)
 

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import math
+
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import TransferTimeout
@@ -150,3 +152,28 @@ def test_a_copy_that_is_too_old_says_nothing_about_a_move():
     db.host.watcher.standby.end()
     db.fleet.run(30)
     assert db.host.call("move.check", name="db", target="h2")["downtime_s"] is None
+
+
+def test_the_trial_does_not_make_the_pause_longer():
+    db = Database(1, 1)
+
+    def copy(row, ident, number, path, since_ns=0, **options):
+        # The longer the time since the last round, the more files have changed.
+        db.running_s = db.paused_s = 45 * (1 - math.exp((since_ns / 1e6 - db.host.clock.wall()) / 32_000))
+        db._slowly(row, ident, number, path, since_ns, **options)
+        return 50 << 20
+
+    db.host.transfer.copy = copy
+    db.run(3600)
+    assert (db.problems, len(db.pauses) > 1, max(db.pauses) < 30) == ("[]", True, True)
+
+
+def test_a_restart_with_a_higher_limit_brings_a_copy_at_once():
+    db = Database(1, 45)
+    while not db.pauses:
+        db.run(5)
+    db.host.settings["standby_pause_s"] = 60
+    db.host.boot()
+    db.fleet.run(15)
+    db.run(60)
+    assert (db.pauses, db.problems) == ([30, 45], "[]")

@@ -116,3 +116,16 @@ def test_a_service_that_watchtower_has_removed_and_not_created_again_is_missing(
     fleet["h1"].engine.remove_running("shop-worker-1", signal="15")
     fleet.run(60)
     assert lacks(fleet, "worker")
+
+
+def test_it_is_missing_although_it_has_ended_well_after_the_signal_of_watchtower():
+    fleet = shop(more={"worker": ("web:1", "", {}), "other": ("web:1", "", {})})
+    engine = fleet["h1"].engine
+    for name in ("shop-other-1", "shop-worker-1"):
+        box = engine._box(name)
+        engine._emit("kill", box, signal="15")
+        exit_process(engine, box["Id"], 0)
+        fleet.run(1)
+        engine.remove(name)
+    fleet.run(90)
+    assert lacks(fleet, "worker")
