@@ -32,7 +32,6 @@ class StandbyCopy(FromDict):
     the identity of the data, '' if an older version made the copy. ``seals``: its history. ``generation``: its number, or 0 (data/entries.py).
     ``is_superseded``: a person has accepted other data since. ``is_changed``: somebody has changed the copy itself. ``revision``: that of the WorkloadRow.
     ``is_asked``: a person wants it to become a restore point. ``kept_for``: Point.why if it becomes one as the last copy before a change.
-    ``last_changes_ms``: how long the changes took to send that were left for the pause. A move does that while the workload is down.
     ``host_names``: {container: the default host name with which it wrote this data}. ``idle``: the containers that stay stopped when it is restored,
     None if an older version made the copy.
     """
@@ -51,7 +50,6 @@ class StandbyCopy(FromDict):
     kept_for: str = ''
     generation: int = 0
     is_asked: bool = False
-    last_changes_ms: int = 0
     host_names: dict = field(default_factory=dict)
     # As data.history.points.Point.position.
     position: dict = field(default_factory=dict)
@@ -91,12 +89,14 @@ class StandbyCopies(FromDict):
 
     ``forced_at``: LoadReport.sampled_at of the last report of the workload before "ringfleet use-copy".
     ``stretched_s``: the period of the copies if the last pause was too long for that in the label, otherwise 0.
+    ``last_changes_ms``: how long the changes for the last pause took to send, also in a trial. A move does that while the workload is down.
     """
     hosts: dict = field(default_factory=dict)
     max_age_s: int = 0
     size: int = 0
     forced_at: int = 0
     stretched_s: int = 0
+    last_changes_ms: int | None = None
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
 

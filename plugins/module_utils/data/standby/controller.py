@@ -53,7 +53,7 @@ from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
 
 _AGAIN_S = 60.0
-# Between two copies that a stream asks for: at least these seconds, and this many times as long as a copy takes.
+# Between two copies that a stream asks for: at least these seconds, this many times as long as a copy takes, and what pays for its pause.
 _FOR_STREAM_S, _FOR_STREAM_TIMES = 15.0, 4
 # Interrupted copies are a problem only if none succeeds for this long.
 _INTERRUPTED_S = 900.0
@@ -75,7 +75,11 @@ class _Interrupted(MoveRefused):
 
 
 class _TooLong(EngineError):
-    """The pause was not begun, because it could not end in time."""
+    """The pause cannot end in time. ``needs_s``: it would take at least so long."""
+
+    def __init__(self, text, needs_s):
+        super().__init__(text)
+        self.needs_s = needs_s
 
 
 class _WrongData(MoveRefused):
@@ -392,8 +396,26 @@ class StandbyCopier:
         if asked and not has_failed:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
-        if has_failed and self._budget.rests_until(row.instance) > self._clock.monotonic() + period_s and not self._has_other_cause(row):
-            change_copies(self._store, row.name, lambda found: found if found.is_forced else found.paced(workload.labels, self._stretched_s(workload)))
+        self._record_failure(workload, row, [each.error for each in shipments if each.error])
+
+    def _record_failure(self, workload, row, errors):
+        """Record what a failed copy has shown about the pauses of a workload."""
+        needs_ms = max((round(each.needs_s * 1000) for each in errors if isinstance(each, _TooLong)), default=None)
+        rests = errors and self._budget.rests_until(row.instance) > self._clock.monotonic() + standby_s(workload.labels)
+
+        def change(copies):
+            copies = replace(copies, last_changes_ms=needs_ms or copies.last_changes_ms)
+            return copies.paced(workload.labels, self._stretched_s(workload)) if rests and not copies.is_forced else copies
+
+        is_recorded = not (rests or needs_ms)
+        try:
+            if not is_recorded and not self._has_other_cause(row):
+                change_copies(self._store, row.name, change)
+                is_recorded = True
+        finally:
+            # During a rest of which the ring does not know, the copies would become too old for a failover.
+            if not is_recorded:
+                self._budget.forgive(row.instance)
 
     def _stretched_s(self, workload):
         return self._budget.stretched_s(workload.id, standby_s(workload.labels))
@@ -450,7 +472,8 @@ class StandbyCopier:
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
         if self._streamer.needs_copy(*key):
-            self._for_stream.put(key, self._clock.monotonic() + max(_FOR_STREAM_S, _FOR_STREAM_TIMES * self.took_s.get(row.name, 0)))
+            self._for_stream.put(key, self._clock.monotonic() + max(
+                _FOR_STREAM_S, _FOR_STREAM_TIMES * self.took_s.get(row.name, 0), period_for(last.pause_ms if last else 0)))
             return
         is_good = last is not None and not (last.is_superseded or last.is_changed or shipment.is_asked)
         if is_good and (last.instance, last.spec_hash, last.revision) == (row.instance, row.spec_hash, row.revision) and last.taken_at <= began:
@@ -472,8 +495,8 @@ class StandbyCopier:
             since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
                 self._record(workload, row, shipment.backup.host, last,
-                             replace(last, taken_at=began, pause_ms=0, last_changes_ms=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
-                                     failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))))
+                             replace(last, taken_at=began, pause_ms=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
+                                     failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))), 0)
                 self._offsets.put(key, offset)
                 shipment.is_open = False
 
@@ -545,12 +568,12 @@ class StandbyCopier:
         if not generation:
             raise MoveRefused('another host has taken it over')
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, revision=row.revision,
-                           generation=generation, last_changes_ms=last_changes_ms, host_names=host_names(request, containers),
+                           generation=generation, host_names=host_names(request, containers),
                            idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position,
                            streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
-                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name))))
+                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name)), last_changes_ms))
             if each.is_open:
                 self._offsets.put((row.name, each.backup.host), offset)
         if any(each.is_open for each in done):
@@ -560,7 +583,7 @@ class StandbyCopier:
         try:
             self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True, syncs_later=True)
         except TransferTimeout as exc:
-            raise EngineError(self._quiescer.too_long()) from exc
+            raise _TooLong(self._quiescer.too_long(), self._settings.standby_pause_s) from exc
 
     def _to_all(self, shipments, step):
         """Call ``step`` for all open _Shipments at the same time."""
@@ -610,22 +633,26 @@ class StandbyCopier:
             sender.changed(copied_data(request), containers, began_ns))
         if is_in_doubt:
             def try_pause(since_ns):
-                changed = sender.changed(copied_data(request), containers, since_ns)
-                self._to_all(shipments, lambda each: self._try_pause(each.backup, row, changed, since_ns))
+                began, changed = self._clock.monotonic(), sender.changed(copied_data(request), containers, since_ns)
+                search_s = self._clock.monotonic() - began
+                self._to_all(shipments, lambda each: self._try_pause(each.backup, row, changed, since_ns, search_s))
                 return 0
 
             # As a round of its own. Otherwise the pause would have to read more than the trial has.
             began_ns, _seconds = sender.converge(FOR_A_COPY, try_pause, since_ns=began_ns)
         return began_ns
 
-    def _try_pause(self, backup, row, changed, since_ns):
-        """Do the work of a pause while the workload runs. A round is no measure, because it does more. :raises _TooLong: it takes too long."""
-        paths, began = self._quiescer.without_snapshots(changed), self._clock.monotonic()
+    def _try_pause(self, backup, row, changed, since_ns, search_s):
+        """Do the work of a pause while the workload runs. A round is no measure, because it does more.
+
+        :param search_s: how long it took to find ``changed``. :raises _TooLong: it takes too long.
+        """
+        paths, began = self._quiescer.without_snapshots(changed), self._clock.monotonic() - search_s
         self._sender.send(backup, row.instance, paths, since_ns, is_paused=True, syncs_later=True)
         took_s = self._clock.monotonic() - began
         self._log.info('application %s: a pause for %s would take %.1f s', row.name, backup.host, took_s)
         if took_s > self._settings.standby_pause_s:
-            raise _TooLong(self._quiescer.too_long(took_s))
+            raise _TooLong(self._quiescer.too_long(took_s), took_s)
         if paths:
             self._sender.sync(backup, row.instance)
         self._sender.send(backup, row.instance, {number: path for number, path in changed.items() if number not in paths}, since_ns)
@@ -638,7 +665,7 @@ class StandbyCopier:
         if entries:
             self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **entries})
 
-    def _record(self, workload, row, host, last, copy):
+    def _record(self, workload, row, host, last, copy, last_changes_ms):
         """Record a complete copy. ``last``: the StandbyCopy that was there before, or None."""
         def change(copies):
             now = self._store.read(WorkloadRow, row.name)
@@ -647,7 +674,7 @@ class StandbyCopier:
             if copies.hosts.get(host) != last:
                 raise _Interrupted('its last copy was changed, or is to become a restore point')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
-            copies = replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)})
+            copies = replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, last_changes_ms=last_changes_ms)
             return copies.paced(workload.labels, self._stretched_s(workload) if copy.pause_ms else 0)
 
         # This copy may have what a one-off container has written.

@@ -122,8 +122,12 @@ class MigrationApi:
     def _downtime_s(self, row):
         """Seconds for the last changes of a stopped workload, as measured in its last standby copy. None if there is no such measure."""
         copies = copies_of(self._store, row.name)
-        is_known = copies.hosts and row.desired_state == RUNNING and not copies.flaw(row, copies.newest, self._clock.wall())
-        return math.ceil(copies.newest.last_changes_ms / 1000) if is_known else None
+        if copies.last_changes_ms is None or row.desired_state != RUNNING:
+            return None
+        seconds = math.ceil(copies.last_changes_ms / 1000)
+        # A copy that needs too long a pause fails, and is still a measure.
+        is_recent = seconds >= self._settings.standby_pause_s or copies.hosts and not copies.flaw(row, copies.newest, self._clock.wall())
+        return seconds if is_recent else None
 
     def _former_host(self, row):
         """The host on which the version ran that the present one has replaced, or ''."""

@@ -157,6 +157,8 @@ class Planner:
             raise NotMovable('Application %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % self._host)
         # The target must go on reporting a service that was lost here.
         before = kept_if_any(self._store, self._key, name, row.spec_hash)
+        if may_wait and before and len(before.configs) > len(containers):
+            raise NotAdopted('A container of %s has just been removed' % name)
         spec = spec_of(self._workloads, self._key, workload, containers, missing=before.request.get(MISSING_SERVICES, ()) if before else ())
         version = kept(self._store, self._key, name, request.version) if request.version else None
         reason = misfit(spec.request, version.request) if version is not None else ''

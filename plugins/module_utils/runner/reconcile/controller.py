@@ -111,15 +111,16 @@ class Reconciler:
         # A workload without a label is known by its name only, and a rename event has the new name: let all of them through.
         if event.action in STATE or not (known or event.action in ('rename', 'prune')):
             return
-        self._inspector.services.event(event, by_hand, is_meant)
+        # Docker sends no signal to a container that waits for its restart, and only force removes that.
+        is_forced = event.action == 'destroy' and not by_hand and any(
+            one.id == event.id and one.state == 'restarting' for each in self._last_pass.view.managed for one in each.containers)
+        self._inspector.services.event(event, by_hand or is_forced, is_meant or is_forced)
         if not can_wait:
             self._last_pass.dirty = True
         if event.action in ('start', 'update', 'rename'):
             self._inspector.forget(event.id)
         elif event.action == 'destroy' and known:
-            # Docker sends no signal to a container that waits for its restart, and only force removes that.
-            is_forced = any(one.id == event.id and one.state == 'restarting' for each in self._last_pass.view.managed for one in each.containers)
-            self._pending_removals.destroyed(event.id, name, by_hand, is_meant or is_forced and not by_hand)
+            self._pending_removals.destroyed(event.id, name, by_hand, is_meant or is_forced)
             self._inspector.forget(event.id)
         elif event.action == 'prune':
             self._pending_removals.pruned()

@@ -129,3 +129,27 @@ def test_it_is_missing_although_it_has_ended_well_after_the_signal_of_watchtower
         engine.remove(name)
     fleet.run(90)
     assert lacks(fleet, "worker")
+
+
+def test_it_is_missing_after_a_move_in_the_second_of_its_removal():
+    fleet = shop(more={"worker": ("web:1", "", {})})
+    fleet["h2"].engine.add_image(fleet["h1"].engine.image("db:1"))
+    fleet["h1"].engine.remove_running("shop-worker-1", signal="15")
+    fleet["h3"].call("move.ask", name="shop", target="h2")
+    fleet.run(120)
+    assert fleet.row("shop").owner == "h2"
+    assert "lacks its service worker" in str(fleet["h2"].call("fleet.status")["problems"])
+
+
+def test_a_service_that_a_person_removes_between_its_crashes_is_not_missing():
+    fleet = shop(more={"worker": ("web:1", "", {})})
+    engine = fleet["h1"].engine
+    box = engine._box("shop-worker-1")
+    box["State"].update(Status="restarting", Pid=0, ExitCode=1)
+    engine._emit("die", box, exitCode="1")
+    fleet.run(3)
+    # Docker sends no signal to a container that waits for its restart.
+    box["State"].update(Status="exited")
+    engine.remove("shop-worker-1")
+    fleet.run(90)
+    assert not lacks(fleet, "worker")
