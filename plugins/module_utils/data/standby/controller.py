@@ -39,7 +39,6 @@ from ...workloads.host_names import host_names
 from ...workloads.idle import idle_at_copy
 from ...workloads.pinned import against_copies
 from ...workloads.workloads import Workloads
-from .. import texts
 from ..history.points import BEFORE_DEPLOYMENT, BEFORE_OTHER_DATA, LAST_COPY
 from ..ledger import Ledger
 from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
@@ -49,19 +48,16 @@ from .changed_copies import ChangedCopies
 from .one_offs import OneOffs
 from .pause_budget import period_for
 from .pause_gate import PauseGate
+from .pause_trial import PauseTrial
 from .quiesce import Quiescer
 from .received import copied_data, folder_of, next_slot, project_data
+from .shipment import Interrupted, Shipment, TooLong, WrongData
 
-_AGAIN_S = 60.0
 # Between two copies that a stream asks for: at least these seconds, this many times as long as a copy takes, and what pays for its pause.
 _FOR_STREAM_S, _FOR_STREAM_TIMES = 15.0, 4
-# Interrupted copies are a problem only if none succeeds for this long.
-_INTERRUPTED_S = 900.0
 # Longer than a reboot of the only other host.
 _ALONE_S = 600.0
 _NO_BACKUP = 'no other host can take a copy. Add a host, or start or resume one'
-# After a round that takes this share of the longest pause, the pause is tried out first.
-_DOUBTED_SHARE = 0.5
 _NO_DATA = ('it has no volume or data folder, so a failover would lose what it writes into its containers. Mount a volume there, or replace the label '
             'ringfleet.standby by ringfleet.exclusive=true')
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
@@ -70,81 +66,11 @@ _COMPARED = ' compared'
 _EVER_NS = 1
 
 
-class _Interrupted(MoveRefused):
-    """A deployment, a restore, a move or the end of the watcher has overtaken a copy."""
-
-
-class _TooLong(EngineError):
-    """The pause cannot end in time. ``needs_s``: it would take at least so long."""
-
-    def __init__(self, text, needs_s):
-        super().__init__(text)
-        self.needs_s = needs_s
-
-
-class _WrongData(MoveRefused):
-    """The data must not replace its copies."""
-
-    def __init__(self, verdict, name):
-        super().__init__(texts.with_remedy(verdict, name) or 'its data could not be checked')
-        self.problem = texts.wrong_data(verdict, name)
-
-
 @dataclass
 class Refresh:
     """A request for an ordinary copy now. ``errors``: None until it was tried, then {backup: why it has none, None if it has}."""
 
     errors: object = None
-
-
-@dataclass
-class _Shipment:
-    """The next copy for one backup (a HostRow). ``last``: its last StandbyCopy, or None. ``is_open``: the copy is needed and has not failed.
-
-    ``wait_s``: seconds until the one after it. ``is_asked``: as in StandbyCopy.
-    """
-
-    backup: object
-    wait_s: float
-    last: object = None
-    is_open: bool = True
-    error: object = None
-    is_asked: bool = False
-
-    @property
-    def slot(self):
-        """Names the folder that receives the copy."""
-        return '%s/%d' % (self.backup.host, next_slot(self.last))
-
-    def attempt(self, step):
-        """Call ``step`` with this shipment, and note its error."""
-        try:
-            step(self)
-        except (RingfleetError, OSError) as exc:
-            self.fail(exc)
-
-    def fail(self, exc):
-        """Give it up, unless it is closed already."""
-        if self.is_open:
-            self.is_open, self.error = False, exc
-
-    def next_in_s(self, took_s):
-        """Seconds until the next try. :param took_s: the duration of this one."""
-        if isinstance(self.error, _TooLong):
-            # Each try reads the large files several times.
-            return max(_AGAIN_S, min(self.wait_s, took_s))
-        return _AGAIN_S if self.error else self.wait_s
-
-    def problem(self, name):
-        """The Problem of a shipment that has failed. :param name: that of its workload."""
-        if isinstance(self.error, _WrongData) and self.error.problem:
-            return self.error.problem
-        host = self.backup.host
-        if isinstance(self.error, _Interrupted):
-            text, grace_s = 'the copy of %s to %s begins again: %s' % (name, host, self.error), _INTERRUPTED_S
-        else:
-            text, grace_s = 'the data of %s could not be copied to %s: %s' % (name, host, str(self.error) or type(self.error).__name__), 0
-        return Problem(kinds.COPY_FAILED, text, application=name, subject=host, peers=(host,), grace_s=grace_s)
 
 
 class StandbyCopier:
@@ -206,6 +132,7 @@ class StandbyCopier:
         self.changed = changed_copies
         self._quiescer = quiescer
         self._budget = quiescer.budget
+        self._trial = PauseTrial(clock=clock, log=log, quiescer=quiescer, sender=sender, settings=settings, to_all=self._to_all)
         self._ending = False
 
     def problems(self):
@@ -355,14 +282,14 @@ class StandbyCopier:
         period_s, problems, asked = standby_s(workload.labels), self._problems.all(), self._asked.get(row.name)
         refresh, began = self._refreshes.get(row.name), self._clock.monotonic()
         due = backups if asked or refresh else due
-        shipments = [_Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
+        shipments = [Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
             request = self._request(workload, row)
             for each in shipments:
                 each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else 1))
             # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
             if any(each.is_open and (row.name, each.backup.host) not in problems for each in shipments):
-                more = [_Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
+                more = [Shipment(backup, wait_s=period_s) for backup in backups if backup not in due and (row.name, backup.host) not in problems]
                 for each in more:
                     each.attempt(lambda each: self._plan(each, workload, row, request, 0.5))
                 shipments.extend(each for each in more if each.is_open)
@@ -384,7 +311,7 @@ class StandbyCopier:
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
             self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
-        if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, _Interrupted) for each in shipments):
+        if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
             refresh.errors = {each.backup.host: each.error for each in shipments}
         if self._asked.get(row.name) != asked:
@@ -400,7 +327,7 @@ class StandbyCopier:
 
     def _record_failure(self, workload, row, errors):
         """Record what a failed copy has shown about the pauses of a workload."""
-        needs_ms = max((round(each.needs_s * 1000) for each in errors if isinstance(each, _TooLong)), default=None)
+        needs_ms = max((round(each.needs_s * 1000) for each in errors if isinstance(each, TooLong)), default=None)
         rests = errors and self._budget.rests_until(row.instance) > self._clock.monotonic() + standby_s(workload.labels)
 
         def change(copies):
@@ -457,11 +384,11 @@ class StandbyCopier:
         """Returns a data.verdict.Verdict that is right. :raises MoveRefused: it is not."""
         if not verdict.is_right:
             keep_newest(self._store, name, LAST_COPY)
-            raise _WrongData(verdict, name)
+            raise WrongData(verdict, name)
         return verdict
 
     def _plan(self, shipment, workload, row, request, periods):
-        """Close a _Shipment that is not needed. :param periods: the age from which a copy is replaced."""
+        """Close a Shipment that is not needed. :param periods: the age from which a copy is replaced."""
         key = (row.name, shipment.backup.host)
         if not data_in(request):
             shipment.is_open = False
@@ -501,7 +428,7 @@ class StandbyCopier:
                 shipment.is_open = False
 
     def _copy(self, shipments, workload, row, request):
-        """Make the copies. An error of one backup closes only its _Shipment."""
+        """Make the copies. An error of one backup closes only its Shipment."""
         containers, offset = self._workloads.inspect(workload.id), offset_ms(self._clock)
         data = [each for _number, each in copied_data(request)]
         expected = self._workloads.data.size(data, containers)
@@ -524,7 +451,7 @@ class StandbyCopier:
                 is_deployed |= position.get('active_since') != active_since or self._is_suspended(row.name)
                 if self._ending or is_deployed or (now.owner, now.instance, now.spec_hash, now.revision, now.move) != (
                         row.owner, row.instance, row.spec_hash, row.revision, ''):
-                    raise _Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
+                    raise Interrupted('the watcher is restarting' if self._ending else 'the application was changed meanwhile')
                 must_flush = any(map(self._records.has_late_times, self._sender.changed(copied_data(request), containers, 0).values()))
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
@@ -557,7 +484,7 @@ class StandbyCopier:
         if stored != row.spec_hash and copied_data(kept(self._store, self._key, row.name, stored).request) != copied_data(request):
             # The backups find each part by its number in the stored specification.
             self._filled.drop(row.name)
-            raise _Interrupted('the application was changed meanwhile')
+            raise Interrupted('the application was changed meanwhile')
         # Not the time of the pause: a mapped page that was dirty then can change without a new time.
         self._note_filled(row, {each.slot: since_ns or _EVER_NS for each in done})
         # The data may have grown during the copy.
@@ -583,10 +510,10 @@ class StandbyCopier:
         try:
             self._sender.send(backup, row.instance, paths, since_ns, limit_s=self._settings.standby_pause_s, is_paused=True, syncs_later=True)
         except TransferTimeout as exc:
-            raise _TooLong(self._quiescer.too_long(), self._settings.standby_pause_s) from exc
+            raise TooLong(self._quiescer.too_long(), self._settings.standby_pause_s) from exc
 
     def _to_all(self, shipments, step):
-        """Call ``step`` for all open _Shipments at the same time."""
+        """Call ``step`` for all open Shipments at the same time."""
         self._for_each(lambda each: each.attempt(step), [each for each in shipments if each.is_open])
 
     def _project(self, request):
@@ -629,33 +556,7 @@ class StandbyCopier:
         compared = [each.slot for each in shipments if each.is_open and each.slot in doubted]
         # With its time, because a power cut before the copy is complete may leave right times on wrong bytes.
         self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}})
-        is_in_doubt = last_s >= _DOUBTED_SHARE * self._settings.standby_pause_s and self._quiescer.without_snapshots(
-            sender.changed(copied_data(request), containers, began_ns))
-        if is_in_doubt:
-            def try_pause(since_ns):
-                began, changed = self._clock.monotonic(), sender.changed(copied_data(request), containers, since_ns)
-                search_s = self._clock.monotonic() - began
-                self._to_all(shipments, lambda each: self._try_pause(each.backup, row, changed, since_ns, search_s))
-                return 0
-
-            # As a round of its own. Otherwise the pause would have to read more than the trial has.
-            began_ns, _seconds = sender.converge(FOR_A_COPY, try_pause, since_ns=began_ns)
-        return began_ns
-
-    def _try_pause(self, backup, row, changed, since_ns, search_s):
-        """Do the work of a pause while the workload runs. A round is no measure, because it does more.
-
-        :param search_s: how long it took to find ``changed``. :raises _TooLong: it takes too long.
-        """
-        paths, began = self._quiescer.without_snapshots(changed), self._clock.monotonic() - search_s
-        self._sender.send(backup, row.instance, paths, since_ns, is_paused=True, syncs_later=True)
-        took_s = self._clock.monotonic() - began
-        self._log.info('application %s: a pause for %s would take %.1f s', row.name, backup.host, took_s)
-        if took_s > self._settings.standby_pause_s:
-            raise _TooLong(self._quiescer.too_long(took_s), took_s)
-        if paths:
-            self._sender.sync(backup, row.instance)
-        self._sender.send(backup, row.instance, {number: path for number, path in changed.items() if number not in paths}, since_ns)
+        return self._trial.after(shipments, row, lambda since_ns: sender.changed(copied_data(request), containers, since_ns), began_ns, last_s)
 
     def _must_compare(self, row, slot):
         """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""
@@ -672,7 +573,7 @@ class StandbyCopier:
             if (now.owner, now.instance) != (self._host, row.instance):
                 raise MoveRefused('another host has taken it over')
             if copies.hosts.get(host) != last:
-                raise _Interrupted('its last copy was changed, or is to become a restore point')
+                raise Interrupted('its last copy was changed, or is to become a restore point')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
             copies = replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, last_changes_ms=last_changes_ms)
             return copies.paced(workload.labels, self._stretched_s(workload) if copy.pause_ms else 0)
