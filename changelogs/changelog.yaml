@@ -1452,7 +1452,7 @@ releases:
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
-          follows it. To limit what a failover may lose, set that label.
+          follows it. To keep a short period despite long pauses, set that label.
         - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
           application with standby copies will be down.'
         - '``history`` is faster with thousands of deployments.'

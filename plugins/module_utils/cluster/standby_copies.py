@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from ..engine.failover_label import MANUAL, mode_in_force
-from ..engine.labels import standby_max_age_s
+from ..engine.labels import standby_max_age_s, standby_s
 from ..from_dict import FromDict
 from ..lib.timestamps import time_of
 from ..model import FleetRow
@@ -144,7 +144,10 @@ class StandbyCopies(FromDict):
 
     def paced(self, labels, stretched_s):
         """The same with the period and the greatest age that follow from the labels of the workload and its last pause."""
-        return replace(self, stretched_s=stretched_s, max_age_s=standby_max_age_s(labels, stretched_s), forced_at=0)
+        max_age_s = standby_max_age_s(labels, stretched_s)
+        # A greatest age in a label counts more than the share of pauses. The next copy needs time too.
+        stretched_s = min(stretched_s, max_age_s // 2)
+        return replace(self, stretched_s=stretched_s if stretched_s > standby_s(labels) else 0, max_age_s=max_age_s, forced_at=0)
 
     def without(self, host):
         """The same without the copy on a host."""

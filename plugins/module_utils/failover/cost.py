@@ -90,7 +90,7 @@ def cost_of(exposure: Exposure, settings: Settings, now: int) -> Cost:
             notes.append('%s saves seldom without appendonly; other writes: %s' % (
                 ', '.join(seldom), age(lost_s)))
         if exposure.stretched_s:
-            notes.append('copied only every %s, so that pauses take at most 2 %% of its time'
+            notes.append('copied only every %s, because of its long pauses'
                          % age(exposure.stretched_s))
         lost_s, files_s = max([lost_s, *unsaved.values()]), max([files_s, *unsaved.values()])
     return Cost(exposure.mode, lost_s, files_s if exposure.is_ahead_of_files else lost_s,

@@ -251,7 +251,7 @@ class StandbyCopier:
         for notes in (self.taken, self._problems, self._for_stream):
             notes.retain({(row.name, backup.host) for _workload, row in wanted for backup in backups})
         for workload, row in wanted:
-            due = [backup for backup in backups if self._is_due(row, backup, now) or self._refreshes.get(row.name) or (
+            due = [backup for backup in backups if now >= self._due.get(self._due_key(row, backup), now) or self._refreshes.get(row.name) or (
                 self._is_due_for_stream((row.name, backup.host), now))]
             if self._recorder.is_shrinking(workload) and not self._asked.get(row.name) or self._is_suspended(row.name):
                 continue
@@ -263,11 +263,6 @@ class StandbyCopier:
         # The return of this host must end "ringfleet use-copy" at once, not at the next copy.
         own = self._members.of(self._host)
         return row.instance, row.spec_hash, row.revision, row.desired_state, backup.host, own and own.since_at
-
-    def _is_due(self, row, backup, now):
-        """A copy of a new state, or one that a person asks for, has no time yet. Only the others wait for the budget of pauses."""
-        at = self._due.get(self._due_key(row, backup))
-        return at is None or now >= max(at, self._budget.rests_until(row.instance))
 
     def _is_due_for_stream(self, key, now):
         return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
@@ -311,6 +306,11 @@ class StandbyCopier:
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
             self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
+        rests_until = self._rest_s(workload, row, [each.error for each in shipments if each.error]) + self._clock.monotonic()
+        for key in (self._due_key(row, backup) for backup in backups):
+            # A copy of a new state, or one that a person has asked for meanwhile, has no time, and does not wait.
+            if (at := self._due.get(key)) is not None:
+                self._due.put(key, max(at, rests_until))
         if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
             refresh.errors = {each.backup.host: each.error for each in shipments}
@@ -323,26 +323,27 @@ class StandbyCopier:
         if asked and not has_failed:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
-        self._record_failure(workload, row, [each.error for each in shipments if each.error])
 
-    def _record_failure(self, workload, row, errors):
-        """Record what a failed copy has shown about the pauses of a workload."""
+    def _rest_s(self, workload, row, errors):
+        """Seconds for which no periodic copy begins. The ring decides, because a rest of which it does not know would outlast the copies."""
+        left_s = self._budget.rests_until(row.instance) - self._clock.monotonic()
+        is_long = left_s > standby_s(workload.labels)
         needs_ms = max((round(each.needs_s * 1000) for each in errors if isinstance(each, TooLong)), default=None)
-        rests = errors and self._budget.rests_until(row.instance) > self._clock.monotonic() + standby_s(workload.labels)
 
-        def change(copies):
+        def note_failure(copies):
             copies = replace(copies, last_changes_ms=needs_ms or copies.last_changes_ms)
-            return copies.paced(workload.labels, self._stretched_s(workload)) if rests and not copies.is_forced else copies
+            # The copies stay as old as they are, so their greatest age must not fall.
+            return copies.paced(workload.labels, max(copies.stretched_s, self._stretched_s(workload))) if is_long and not copies.is_forced else copies
 
-        is_recorded = not (rests or needs_ms)
         try:
-            if not is_recorded and not self._has_other_cause(row):
-                change_copies(self._store, row.name, change)
-                is_recorded = True
-        finally:
-            # During a rest of which the ring does not know, the copies would become too old for a failover.
-            if not is_recorded:
-                self._budget.forgive(row.instance)
+            if errors and (is_long or needs_ms) and not self._has_other_cause(row):
+                change_copies(self._store, row.name, note_failure)
+            copies = copies_of(self._store, row.name) if is_long else StandbyCopies()
+        except StoreError as exc:
+            self._log.warning('application %s: its long pause could not be recorded: %s', row.name, exc)
+            return 0.0
+        can_fail_over = copies.hosts and not copies.flaw(row, copies.newest, self._clock.wall())
+        return min(left_s, copies.stretched_s) if can_fail_over else left_s
 
     def _stretched_s(self, workload):
         return self._budget.stretched_s(workload.id, standby_s(workload.labels))

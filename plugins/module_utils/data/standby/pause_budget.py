@@ -69,10 +69,6 @@ class PauseBudget:
         last: _Account = self._accounts.get(ident, _Account(0.0, 0.0))
         return math.ceil(last.paid - last.ended) if last.paid - last.ended > period_s else 0
 
-    def forgive(self, ident: str) -> None:
-        """End the rest of an application."""
-        self._accounts.drop(ident)
-
     def retain(self, idents: Collection[str]) -> None:
         """Forget all other applications."""
         self._accounts.retain(idents)

@@ -111,10 +111,17 @@ def test_pauses_take_at_most_a_fiftieth_of_the_time(paused_s):
     assert db.copies.max_age_s == 4 * db.copies.stretched_s > 160 * min(paused_s, 30)
 
 
-def test_a_greatest_age_in_a_label_stays():
+def test_a_greatest_age_in_a_label_limits_the_period():
     db = Database(1, 13, **{"ringfleet.standby.max_age": "5m"})
     db.run(900)
-    assert (db.copies.max_age_s, db.copies.stretched_s > 600) == (300, True)
+    assert (db.copies.max_age_s, db.copies.stretched_s, db.age_s("h2") < 200) == (300, 150, True)
+
+
+def test_a_greatest_age_that_has_passed_causes_no_more_pauses():
+    db = Database(1, 45, **{"ringfleet.standby.max_age": "5m"})
+    db.only_h2()
+    db.run(1500)
+    assert db.pauses == [30, 30, 30]
 
 
 def test_one_long_pause_after_many_short_ones_stretches_nothing():
@@ -153,7 +160,7 @@ def test_status_shows_the_stretched_period_and_a_move_its_downtime():
         db.run(5)
     db.fleet.run(30)
     for command in ("status", "copies"):
-        assert "(copied only every 2 min, so that pauses take at most 2 % of its time)" in ringfleet(db.fleet["h3"], command)
+        assert "(copied only every 2 min, because of its long pauses)" in ringfleet(db.fleet["h3"], command)
     assert "it will be down for about 4 s, plus" in ringfleet(db.fleet["h3"], "move", "db", "h2", "--dry-run")
     said = ringfleet(db.fleet["h3"], "move", "db", "h2")
     assert said.splitlines()[1].startswith("Judging by its last standby copy, it will be down for about 4 s")
