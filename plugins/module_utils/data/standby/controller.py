@@ -46,7 +46,7 @@ from ..verdict import Kind
 from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
 from .one_offs import OneOffs
-from .pause_budget import period_for
+from .pause_budget import may_rest, period_for
 from .pause_gate import PauseGate
 from .pause_trial import PauseTrial
 from .quiesce import Quiescer
@@ -106,6 +106,8 @@ class StandbyCopier:
         # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state):
         #  monotonic second of its next copy}
         self._due = Notes()
+        # {the same: how many pauses have failed since its last copy}
+        self._failed_pauses = Notes()
         # {(workload, backup): wall-clock millisecond of its last copy}, and {the same: why the last try failed}
         self.taken, self._problems = Notes(), Notes()
         # {the same: lib.clock.offset_ms when it was last compared}
@@ -243,6 +245,7 @@ class StandbyCopier:
                 keys.update(self._due_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
+        self._failed_pauses.retain(keys)
         self._alone = {row.name: self._alone.get(row.name, now) for _workload, row in wanted if not backups}
         # A pass that does not know the status of a workload must not end a request.
         self._asked.retain({workload.name for workload in view.managed})
@@ -280,6 +283,9 @@ class StandbyCopier:
         shipments = [Shipment(backup, wait_s=period_s, is_asked=bool(asked)) for backup in due]
         try:
             request = self._request(workload, row)
+            if not (refresh or asked and self.answers.get(row.name) is None):
+                due = self._without_resting(due, row, period_s)
+                shipments = [each for each in shipments if each.backup in due]
             for each in shipments:
                 each.attempt(lambda each: self._plan(each, workload, row, request, 0 if refresh else 1))
             # The others come along, so that one pause serves all. A backup that keeps failing must not cause more copies.
@@ -301,21 +307,21 @@ class StandbyCopier:
         finally:
             self.copying.drop(row.name)
         for each in shipments:
+            key = self._due_key(row, each.backup)
+            self._failed_pauses.put(key, self._failed_pauses.get(key, 0) + each.was_paused if each.error else 0)
             if not each.error:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
-            self._due.put(self._due_key(row, each.backup), self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
-        rests_until = self._rest_s(workload, row, [each.error for each in shipments if each.error]) + self._clock.monotonic()
-        for key in (self._due_key(row, backup) for backup in backups):
-            # A copy of a new state, or one that a person has asked for meanwhile, has no time, and does not wait.
-            if (at := self._due.get(key)) is not None:
-                self._due.put(key, max(at, rests_until))
+            self._due.put(key, self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
+        self._note_failure(workload, row, [each.error for each in shipments if each.error])
         if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
             refresh.errors = {each.backup.host: each.error for each in shipments}
         if self._asked.get(row.name) != asked:
             self.hurry(row)
+            return
+        if not shipments:
             return
         has_failed = all(each.error for each in shipments)
         if asked and not (has_failed and self._has_other_cause(row)):
@@ -324,26 +330,34 @@ class StandbyCopier:
             # One backup is enough: with one that keeps failing, the other would store a point every minute.
             self._asked.drop(row.name)
 
-    def _rest_s(self, workload, row, errors):
-        """Seconds for which no periodic copy begins. The ring decides, because a rest of which it does not know would outlast the copies."""
-        left_s = self._budget.rests_until(row.instance) - self._clock.monotonic()
-        is_long = left_s > standby_s(workload.labels)
+    def _without_resting(self, backups, row, period_s):
+        """The backups whose copies do not wait until the last pause is paid for. The others are asked again within a minute."""
+        now = self._clock.monotonic()
+        left_s = self._budget.rests_until(row.instance) - now
+        if left_s <= 0 or row.desired_state != RUNNING:
+            return backups
+        copies = copies_of(self._store, row.name)
+        resting = [each for each in backups if not self._is_due_for_stream((row.name, each.host), now)
+                   if may_rest(copies, row, each.host, self._clock.wall(), self._failed_pauses.get(self._due_key(row, each), 0))]
+        for each in resting:
+            self._due.put(self._due_key(row, each), now + min(left_s, period_s, SHORT_STANDBY_S))
+        return [each for each in backups if each not in resting]
+
+    def _note_failure(self, workload, row, errors):
+        """Record what a failed copy has shown about the pauses of a workload."""
+        is_long = self._budget.rests_until(row.instance) > self._clock.monotonic() + standby_s(workload.labels)
         needs_ms = max((round(each.needs_s * 1000) for each in errors if isinstance(each, TooLong)), default=None)
 
-        def note_failure(copies):
+        def change(copies):
             copies = replace(copies, last_changes_ms=needs_ms or copies.last_changes_ms)
             # The copies stay as old as they are, so their greatest age must not fall.
             return copies.paced(workload.labels, max(copies.stretched_s, self._stretched_s(workload))) if is_long and not copies.is_forced else copies
 
         try:
             if errors and (is_long or needs_ms) and not self._has_other_cause(row):
-                change_copies(self._store, row.name, note_failure)
-            copies = copies_of(self._store, row.name) if is_long else StandbyCopies()
+                change_copies(self._store, row.name, change)
         except StoreError as exc:
             self._log.warning('application %s: its long pause could not be recorded: %s', row.name, exc)
-            return 0.0
-        can_fail_over = copies.hosts and not copies.flaw(row, copies.newest, self._clock.wall())
-        return min(left_s, copies.stretched_s) if can_fail_over else left_s
 
     def _stretched_s(self, workload):
         return self._budget.stretched_s(workload.id, standby_s(workload.labels))
@@ -457,6 +471,8 @@ class StandbyCopier:
                 if abs(offset_ms(self._clock) - offset) >= STEP_MS:
                     since_ns = 0
                 paused_at = self._clock.monotonic()
+                for each in shipments:
+                    each.was_paused = each.is_open
                 with self._quiescer.paused(workload.id, data) as (check, agents):
                     taken_at = self._clock.wall()
                     # It waits for the writes of all neighbours. On most disks, the flush of the last round suffices to find writes through mmap.

@@ -14,16 +14,37 @@ import threading
 from collections.abc import Collection
 from typing import NamedTuple
 
+from ...cluster.standby_copies import StandbyCopies
 from ...lib.clock import Clock
 from ...lib.notes import Notes
+from ...model import WorkloadRow
 from ...settings import Settings
 
 _SHARE = 0.02
+# One failed pause may be bad luck.
+_FUTILE = 2
 
 
 def period_for(pause_ms: int) -> float:
     """The seconds that pay for a pause."""
     return pause_ms / 1000 / _SHARE
+
+
+def may_rest(copies: StandbyCopies, row: WorkloadRow, host: str, now: int, failed: int) -> bool:
+    """Whether the next copy for a host waits until the last pause is paid for. Pure.
+
+    A rest must not cost a failover, so the host needs a copy with half of its time left. Only if
+    pauses keep failing is it better to leave the application in peace.
+
+    :param now: wall-clock milliseconds. :param failed: the pauses for that host since its copy.
+    """
+    copy = copies.hosts.get(host)
+    if failed >= _FUTILE:
+        return True
+    if copy is None or (copy.instance, copy.spec_hash, copy.revision) != (
+            row.instance, row.spec_hash, row.revision):
+        return False
+    return not copies.flaw(row, copy, now + copies.max_age_s * 1000 // 2)
 
 
 class _Account(NamedTuple):

@@ -45,7 +45,7 @@ class WrongData(MoveRefused):
 @dataclass
 class Shipment:
     """``wait_s``: seconds until the copy after it. ``last``: the one before it. ``is_open``: it is
-    needed and has not failed. ``is_asked``: as in StandbyCopy.
+    needed and has not failed. ``is_asked``: as in StandbyCopy. ``was_paused``: it came so far.
     """
 
     backup: HostRow
@@ -54,6 +54,7 @@ class Shipment:
     is_open: bool = True
     error: Exception | None = None
     is_asked: bool = False
+    was_paused: bool = False
 
     @property
     def slot(self) -> str:

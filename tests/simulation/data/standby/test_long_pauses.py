@@ -117,11 +117,11 @@ def test_a_greatest_age_in_a_label_limits_the_period():
     assert (db.copies.max_age_s, db.copies.stretched_s, db.age_s("h2") < 200) == (300, 150, True)
 
 
-def test_a_greatest_age_that_has_passed_causes_no_more_pauses():
+def test_a_greatest_age_in_a_label_causes_no_third_pause_in_vain():
     db = Database(1, 45, **{"ringfleet.standby.max_age": "5m"})
     db.only_h2()
     db.run(1500)
-    assert db.pauses == [30, 30, 30]
+    assert db.pauses == [30, 30]
 
 
 def test_one_long_pause_after_many_short_ones_stretches_nothing():

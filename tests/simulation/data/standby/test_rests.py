@@ -111,3 +111,12 @@ def test_one_long_pause_does_not_cost_the_failover(labels):
     db.paused_s = 0.1
     db.live(400)
     db.must_fail_over()
+
+
+def test_data_that_a_person_accepts_during_a_long_pause_is_copied_soon():
+    db = Database(13)
+    db.in_pause = lambda: db.host.watcher.standby.outdate("db")
+    db.until_pause()
+    db.in_pause, db.paused_s = lambda: None, 0.1
+    db.live(80)
+    db.must_fail_over()
