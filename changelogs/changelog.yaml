@@ -1449,6 +1449,8 @@ releases:
         - A service that Watchtower has removed and not created again is reported,
           and a missing service stays a problem after a move.
         - An interrupted deployment of a project that was removed since ends.
+        - A rollback, also the automatic one, could give up with "changed by another
+          writer" while the new version kept crashing.
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``

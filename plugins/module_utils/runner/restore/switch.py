@@ -48,6 +48,7 @@ from ...operations.runner import OperationRunner
 from ...operations.steps import Ending, Progress, Steps, Wait
 from ...rpc.operation_record import FAILED
 from ...store.interface import Store
+from ...store.retry import tried
 from ...workloads.data import LAYER, Data, data_in, layer_of, written_in
 from ...workloads.host_files import FILE, FOLDER, HostFiles
 from ...workloads.host_names import present_host_names
@@ -123,7 +124,7 @@ class Switch:
             entry = self._places.prepare(
                 replace(entry, former=self._places.remains(last) if last else {}), spec,
                 self._folder_of(entry.id), present, files)
-            self._lock(entry, before, last or spec)
+            tried(lambda: self._lock(entry, before, last or spec))
         except RingfleetError as exc:
             self._journal.put(replace(self._journal.of(entry.name), failure=str(exc)))
         return (yield from self.resume(entry.name))
