@@ -517,7 +517,8 @@ class StandbyCopier:
                            streams=streams, saved_at=saved_at, agents=agents)
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
-                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name)), last_changes_ms))
+                                                   replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name)),
+                                                   last_changes_ms))
             if each.is_open:
                 self._offsets.put((row.name, each.backup.host), offset)
         if any(each.is_open for each in done):
