@@ -34,7 +34,7 @@ from ...lib.ids import made_at
 from ...lib.timestamps import time_of
 from ...lib.workers import Lock
 from ...model import RUNNING, START_FIRST, STOP_FIRST, Decision, HostRow, LoadReport, WorkloadRow
-from ...names import UP, is_replica
+from ...names import LABEL_PROJECT, UP, is_replica
 from ...network.surroundings.controller import Surroundings
 from ...rpc import envelope
 from ...store.recent_rows import RecentRows
@@ -156,7 +156,7 @@ class Planner:
         if reasons:
             raise NotMovable('Application %s cannot move: %s' % (name, '; '.join(reasons)), 'It stays on %s.' % self._host)
         # The target must go on reporting a service that was lost here.
-        before = kept_if_any(self._store, self._key, name, row.spec_hash)
+        before = kept_if_any(self._store, self._key, name, row.spec_hash) if LABEL_PROJECT in workload.labels and not is_replica(name) else None
         if may_wait and before and len(before.configs) > len(containers):
             raise NotAdopted('A container of %s has just been removed' % name)
         spec = spec_of(self._workloads, self._key, workload, containers, missing=before.request.get(MISSING_SERVICES, ()) if before else ())
