@@ -47,8 +47,10 @@ class PauseTrial:
         def send(since_ns: int) -> int:
             began, changed = self._clock.monotonic(), changed_since(since_ns)
             search_s = self._clock.monotonic() - began
+            paths = self._quiescer.without_snapshots(changed)
+            others = {number: path for number, path in changed.items() if number not in paths}
             self._to_all(shipments, lambda each: self._try(
-                each.backup, row, changed, since_ns, search_s))
+                each.backup, row, paths, others, since_ns, search_s))
             return 0
 
         if round_s < _DOUBTED_SHARE * self._settings.standby_pause_s or (
@@ -57,9 +59,10 @@ class PauseTrial:
         # As a round of its own. Otherwise the pause would have to read more than the trial has.
         return self._sender.converge(FOR_A_COPY, send, since_ns=began_ns)[0]
 
-    def _try(self, backup: HostRow, row: WorkloadRow, changed: Paths, since_ns: int,
+    def _try(self, backup: HostRow, row: WorkloadRow, paths: Paths, others: Paths, since_ns: int,
              search_s: float) -> None:
-        paths, began = self._quiescer.without_snapshots(changed), self._clock.monotonic()
+        """:param paths: what a pause sends. :param others: what it takes snapshots of."""
+        began = self._clock.monotonic()
         self._sender.send(backup, row.instance, paths, since_ns, is_paused=True, syncs_later=True)
         took_s = search_s + self._clock.monotonic() - began
         self._log.info('application %s: a pause for %s would take %.1f s', row.name, backup.host,
@@ -68,5 +71,4 @@ class PauseTrial:
             raise TooLong(self._quiescer.too_long(took_s), took_s)
         if paths:
             self._sender.sync(backup, row.instance)
-        self._sender.send(backup, row.instance, {
-            number: path for number, path in changed.items() if number not in paths}, since_ns)
+        self._sender.send(backup, row.instance, others, since_ns)

@@ -120,7 +120,7 @@ class MigrationApi:
                 if row.owner != target and row.owner in by_host else {}}
 
     def _downtime_s(self, row):
-        """Seconds for the last changes of a stopped workload, as measured in its last standby copy. None if there is no such measure."""
+        """Seconds for which a move copies while the workload is down, as measured in its last standby copy. None if there is no such measure."""
         copies = copies_of(self._store, row.name)
         if copies.last_changes_ms is None or row.desired_state != RUNNING:
             return None

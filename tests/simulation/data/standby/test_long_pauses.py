@@ -14,7 +14,7 @@ from simulator.fake_postgres import ROWS_IN_A_SEGMENT
 from simulator.fixtures import streaming
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import cut_off, power_off, reconnect
-from simulator.fixtures.standby import fleet_with, state, write
+from simulator.fixtures.standby import fleet_with, keep_writing, state, write, write_and_copy
 
 
 class Database:
@@ -45,15 +45,7 @@ class Database:
     def run(self, seconds):
         ends = self.fleet.time.now + seconds
         while self.fleet.time.now < ends:
-            write(self.host, f"row {self.fleet.time.now}")
-            self.fleet.time.pass_(5)
-            self.host.watcher.standby.run()
-
-    def live(self, seconds):
-        """The same with all hosts."""
-        for _step in range(seconds // 10):
-            write(self.host, f"row {self.fleet.time.now}")
-            self.fleet.run(10)
+            write_and_copy(self.host)
 
     def only_h2(self):
         self.host.watcher.standby._detector.own_backups = lambda: [self.host.watcher.members.row("h2")]
@@ -208,14 +200,14 @@ def test_a_failed_pause_for_one_host_does_not_cost_the_failover(restarts):
     """h2 was full for a while. Its next pause fails, and h1 dies seven minutes later."""
     db = Database(0, 0)
     db.is_full = True
-    db.live(140)
+    keep_writing(db.host, 140)
     db.is_full, db.paused_s = False, 45
     if restarts:
         db.host.boot()
     while not db.pauses:
-        db.live(10)
+        keep_writing(db.host, 10)
     db.paused_s = 0
-    db.live(420)
+    keep_writing(db.host, 420)
     before = db.copies.stretched_s, db.copies.max_age_s, db.host.call("fleet.status")["problems"]
     power_off(db.host)
     db.fleet.run(240)
@@ -294,6 +286,6 @@ def test_a_pause_that_fails_with_the_network_stretches_the_greatest_age(is_cut_o
     if is_cut_off:
         reconnect(db.host)
     db.paused_s = 0
-    db.live(420)
+    keep_writing(db.host, 420)
     found = db.host.call("standby.info")["copies"]
     assert any(each["usable"] for each in found), (db.copies.stretched_s, db.problems, found[0]["reason"])

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, TransferTimeout
 from simulator.fixtures.exclusive import power_off
-from simulator.fixtures.standby import fleet_with, state, write
+from simulator.fixtures.standby import fleet_with, keep_writing, state, write, write_and_copy
 
 
 class Database:
@@ -38,14 +38,7 @@ class Database:
     def until_pause(self):
         count = len(self.pauses)
         while len(self.pauses) == count:
-            write(self.host, f"row {self.fleet.time.now}")
-            self.fleet.time.pass_(5)
-            self.host.watcher.standby.run()
-
-    def live(self, seconds):
-        for _step in range(seconds // 10):
-            write(self.host, f"row {self.fleet.time.now}")
-            self.fleet.run(10)
+            write_and_copy(self.host)
 
     def must_fail_over(self):
         said = self.fleet["h3"].call("standby.info")["copies"], self.fleet["h3"].call("fleet.status")["problems"]
@@ -64,7 +57,7 @@ def test_a_short_pause_that_fails_does_not_spoil_the_copies_of_a_stretched_perio
     db.paused_s, db.in_pause = 2, fail
     db.until_pause()
     db.in_pause = lambda: None
-    db.live(30)
+    keep_writing(db.host, 30)
     db.must_fail_over()
 
 
@@ -81,13 +74,13 @@ def test_a_stop_and_start_during_the_rest_does_not_cost_the_failover():
 
     data.has_changed = search
     while not searched:
-        db.live(10)
+        keep_writing(db.host, 10)
     db.fleet.run(20)
     db.host.engine.stop(db.host.engine.inspect("db")["Id"], 1)
     db.fleet.run(30)
     db.host.engine.start(db.host.engine.inspect("db")["Id"])
     db.fleet.run(10)
-    db.live(330)
+    keep_writing(db.host, 330)
     db.must_fail_over()
 
 
@@ -100,7 +93,7 @@ def test_a_cancelled_backup_whose_pause_fails_does_not_cost_the_failover():
     db.until_pause()
     standby.withdraw("db")
     db.paused_s = 0.1
-    db.live(330)
+    keep_writing(db.host, 330)
     db.must_fail_over()
 
 
@@ -109,7 +102,7 @@ def test_one_long_pause_does_not_cost_the_failover(labels):
     db = Database(13, **labels)
     db.until_pause()
     db.paused_s = 0.1
-    db.live(400)
+    keep_writing(db.host, 400)
     db.must_fail_over()
 
 
@@ -118,5 +111,5 @@ def test_data_that_a_person_accepts_during_a_long_pause_is_copied_soon():
     db.in_pause = lambda: db.host.watcher.standby.outdate("db")
     db.until_pause()
     db.in_pause, db.paused_s = lambda: None, 0.1
-    db.live(80)
+    keep_writing(db.host, 80)
     db.must_fail_over()
