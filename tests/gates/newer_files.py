@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the Python files that are newer than the first release with ruff, and those of the product with mypy and flake8 too.
+"""Checks the Python files that are newer than the first release with ruff, and those of the product with mypy too.
 
-older_files.txt lists the files that are exempt.
+older_files.txt lists the files that are exempt. Galaxy's style check exempts none.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def run(log: Log) -> Outcome:
     commands = {
         "ruff": ["ruff", "check", "--no-cache", *files],
         "mypy": ["mypy", "--cache-dir=.cache/mypy", *product],
-        "flake8": ["flake8", *GALAXY_OPTIONS, *product],
+        "flake8": ["flake8", *GALAXY_OPTIONS, "plugins"],
     }
     failed = [name for name, command in commands.items() if log.run(command)]
     return Outcome(len(commands) - len(failed), len(failed), " ".join(failed) or f"{len(files)} files")

@@ -59,7 +59,7 @@ def _variants(number: int) -> Part:
 
 _QUICK = (
     Part("gates", "rules of this repository", Pytest(("tests/gates",))),
-    Part("python", "ruff, mypy and flake8 on new files", newer_files.run),
+    Part("python", "ruff and mypy on new files, Galaxy's flake8 on all", newer_files.run),
     Part("shell", "shellcheck", lint.shell),
     Part("changelog", "changelog fragments", lint.changelog),
 )

@@ -465,9 +465,8 @@ class Reconciler:
 
     def _confirm_stops(self, rows, managed):
         there = {each.name: (workload, each) for workload in managed for each in workload.containers}
-        self._abandoned = {ident for name, ident in self._stops.unrecorded(only_certain=False).items()
-                           if ident in self._abandoned or name in there and there[name][0].is_stopped_by_compose(there[name][1])
-                           and there[name][0].name not in self._deploying()}
+        by_compose = {name for name, (workload, each) in there.items() if workload.is_stopped_by_compose(each) and workload.name not in self._deploying()}
+        self._abandoned = {ident for name, ident in self._stops.unrecorded(only_certain=False).items() if ident in self._abandoned or name in by_compose}
         for name, ident in self._stops.unrecorded(only_certain=True).items():
             if not self.time.take():
                 break
