@@ -104,7 +104,7 @@ class LocalData:
 
     def _remedy(self, path, action):
         """What to do about data that is in the way. Never advises touching that of a container."""
-        user = next((each.name for each in self._engine.containers() if self._mounts(each, self._real(path))), '')
+        user = next((each.name for each in self._engine.containers() if self.mounts(each, path)), '')
         return 'container %s uses it, so choose another host or another name' % user if user else 'if nothing needs it, %s' % action
 
     def folder_of(self, volume):
@@ -120,7 +120,7 @@ class LocalData:
         """Whether a folder or file of this host is certainly an older version of Data, and nobody uses it."""
         left_ns = self._files.read_record(_LEFT).get(data.path)
         is_older = self._files.is_remembered(data.path) or left_ns is not None and not self._files.changed_since(data.path, left_ns)
-        return is_older and not any(each.state in UP and self._mounts(each, self._real(data.path)) for each in self._engine.containers())
+        return is_older and not any(each.state in UP and self.mounts(each, data.path) for each in self._engine.containers())
 
     def expect(self, move, data, make_way=lambda _data: None):
         """Check once more, right before the copy for a move is created, that Data replaces nothing here. The image may have taken an hour to arrive, and
@@ -253,7 +253,7 @@ class LocalData:
         """Put the data of a removed copy aside. Data that another copy uses by now stays."""
         others = self._engine.containers()
         unmounted = {self.folder_of(name) for each in others for name in self.unmounted.data(each.labels)}
-        self.aside.finish(ident, lambda path: path in unmounted or any(self._mounts(each, self._real(path)) for each in others), self._engine.remove_volume)
+        self.aside.finish(ident, lambda path: path in unmounted or any(self.mounts(each, path) for each in others), self._engine.remove_volume)
 
     def take_back(self, ident, forget_history):
         """Give data that was put aside its original names again. Arguments, result and errors as for Aside.take_back."""
@@ -261,7 +261,7 @@ class LocalData:
 
     def is_used(self, path):
         """Whether a container mounts a path, or something above or below it."""
-        return any(self._mounts(each, self._real(path)) for each in self._engine.containers())
+        return any(self.mounts(each, path) for each in self._engine.containers())
 
     def mounts(self, summary, path):
         """The same for one container."""

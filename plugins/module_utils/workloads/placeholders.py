@@ -12,12 +12,13 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterable, Mapping
-from typing import Any, Protocol
+from typing import Any
 
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchVolume
 from ..lib.files.moved_note import is_note, note
-from ..lib.files.record import Record, RecordFiles
+from ..lib.files.record import Record
 from ..names import LABEL_MOVE, workload_of
+from .host_files import HostFiles
 
 LABEL = 'ringfleet.placeholder'
 # This folder does not exist, so Docker cannot mount anything in it.
@@ -29,22 +30,6 @@ _FILE = 'MOVED.txt'
 _RECORD = 'placeholders'
 _TRIES = 3
 _NEVER = '0001-'
-
-
-class Files(RecordFiles, Protocol):
-    """What this file needs from workloads.host_files.HostFiles."""
-
-    def kind(self, path: str) -> str:
-        """'' if there is nothing at the path."""
-
-    def read_text(self, path: str) -> str:
-        """The content of a small text file; '' if there is none."""
-
-    def write_new(self, path: str, text: str) -> None:
-        """Write a text file, unless there is something at the path or no folder for it."""
-
-    def delete(self, path: str) -> None:
-        """Delete a file or folder, if there is one."""
 
 
 def is_placeholder(volume: Mapping[str, Any]) -> bool:
@@ -61,7 +46,7 @@ class Placeholders:
     :param engine: engine.interface.Engine. All methods that use it raise as it does.
     """
 
-    def __init__(self, engine: Any, files: Files) -> None:
+    def __init__(self, engine: Any, files: HostFiles) -> None:
         self._engine = engine
         self._files = files
         self._record = Record(files, _RECORD)

@@ -11,33 +11,17 @@ because that blocks while it is out of reach.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Protocol
 
-from ...lib.files.record import Record, RecordFiles
+from ...lib.files.record import Record
+from ..host_files import HostFiles
 
 _RECORD = 'network-storage'
-
-
-class Files(RecordFiles, Protocol):
-    """What this file needs from workloads.host_files.HostFiles."""
-
-    def network_storage(self, path: str) -> str:
-        """Type and source of the storage that is mounted at a path, or ''."""
-
-    def storage_below(self, path: str) -> list[str]:
-        """Its mount points inside a folder."""
-
-    def automount(self, path: str) -> None:
-        """Mount a path if its first use does."""
-
-    def is_automount(self, path: str) -> bool:
-        """Whether the first use of a path mounts it."""
 
 
 class NetworkStorage:
     """The record of a workload has ``containers``, their ids, and ``paths``: {path: storage}."""
 
-    def __init__(self, files: Files) -> None:
+    def __init__(self, files: HostFiles) -> None:
         self._files = files
         self._record = Record(files, _RECORD)
 

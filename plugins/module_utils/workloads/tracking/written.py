@@ -10,9 +10,11 @@ Text that a person has edited on the host is configuration.
 from __future__ import annotations
 
 import threading
-from typing import Any, Protocol
+from typing import Any
 
 from ...engine.layer import ns_of
+from ...lib.clock import Clock
+from ..host_files import HostFiles
 
 _RECORD = 'written'
 # In the record: a container has written there.
@@ -22,39 +24,10 @@ _MOST_CONTAINERS = 10000
 _SOON_NS = 10 * 10**9
 
 
-class Files(Protocol):
-    """What this file needs from workloads.host_files.HostFiles."""
-
-    def watch_writes(self, pid: int, mounted_at: str, path: str, owner: str) -> bool:
-        """As lib.files.write_watch.WriteWatch.add."""
-
-    def written(self) -> set[str]:
-        """As lib.files.write_watch.WriteWatch.written."""
-
-    def has_database(self, path: str) -> bool:
-        """Whether a file is a database, or a folder contains one."""
-
-    def changed_since(self, path: str, at_ns: int) -> bool:
-        """Whether anything has changed since a time, in nanoseconds since the epoch."""
-
-    def read_record(self, name: str) -> dict[str, Any]:
-        """The record of this name; {} if there is none."""
-
-    def write_record(self, name: str, content: dict[str, Any]) -> None:
-        """Replace the record."""
-
-
-class Clock(Protocol):
-    """The clock of this host."""
-
-    def wall(self) -> int:
-        """Milliseconds since the epoch."""
-
-
 class Written:
     """The folders and files of one host to which containers have written."""
 
-    def __init__(self, files: Files, clock: Clock) -> None:
+    def __init__(self, files: HostFiles, clock: Clock) -> None:
         self._files = files
         self._clock = clock
         self._lock = threading.Lock()
