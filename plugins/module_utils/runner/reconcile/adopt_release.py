@@ -9,6 +9,7 @@ handed over is managed as it is, with or without the label. It is not recreated.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 
 from ...cluster.locks.lock import lock_of
 from ...engine.labels import is_managed, parse
@@ -60,10 +61,8 @@ class AdoptRelease:
         outcomes = []
         for name in names:
             summary = summaries.get(check_workload_name(name))
-            if state == RELEASED:
-                outcomes.append(self._retry(name, lambda row, summary=summary: self._release(summary, row, check)))
-            else:
-                outcomes.append(self._retry(name, lambda row, summary=summary, name=name: self._adopt(name, summary, row, check)))
+            change = partial(self._release, summary) if state == RELEASED else partial(self._adopt, name, summary)
+            outcomes.append(self._retry(name, partial(change, check=check)))
         self._last_pass.dirty = True
         return [vars(each) for each in outcomes]
 

@@ -12,8 +12,10 @@ from dataclasses import dataclass, replace
 from ...cluster import record
 from ...cluster.events import ADOPTED, RELEASED
 from ...cluster.locks.lock import released
+from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.takeover import is_replacing, taken_over
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, MOVING, OURS, REPLACED, REPLACES, VERSION
+from ...engine.failover_label import has_lease
 from ...errors import Conflict
 from ...model import RUNNING, STOPPED, WorkloadRow
 from ...moves.migration.request import open_move_of
@@ -50,10 +52,10 @@ class LocalWorkload:
     names: tuple = ()
 
 
-def local_workload(summary, priority=0):
-    """LocalWorkload of a Workload. A container that the engine is restarting counts as running."""
-    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority,
-                         names=tuple(each.name for each in summary.containers))
+def local_workload(summary, row):
+    """LocalWorkload of a Workload and its row. A container that the engine is restarting counts as running."""
+    return LocalWorkload(summary.name, summary.id, summary.state in UP, summary.labels.get(LABEL_MOVE, ''), summary.image, priority(summary.labels),
+                         has_lease(summary.labels, row), replaces(summary.labels), names=tuple(each.name for each in summary.containers))
 
 
 def _removed_jobs(row, names):

@@ -107,8 +107,8 @@ class WorkloadApi:
             outcome = {'name': name, 'host': host, 'changed': False, 'refused': ''}
             if state == MANAGED:
                 outcome['refused'] = 'it is on %s, which is %s' % (host, host_state)
-            elif self._adopt_release.blocking_reason(row):
-                outcome['refused'] = self._adopt_release.blocking_reason(row)
+            elif reason := self._adopt_release.blocking_reason(row):
+                outcome['refused'] = reason
             elif row.owner == host:
                 outcome['changed'] = check or self._adopt_release.give_up(row) is not None
                 outcome['refused'] = '' if outcome['changed'] else 'its row is being changed by others; try again'

@@ -14,11 +14,9 @@ from dataclasses import replace
 from ...cluster.host_states import DRAINED, LEFT
 from ...cluster.name_conflict import advice, has_own_data, is_stray, stray_advice
 from ...cluster.record import NEW_CONTAINERS, REMOVAL
-from ...cluster.scheduler.placement_labels import priority, replaces
 from ...cluster.snapshot import Snapshot, inspected_in, managed_of, missing_in, with_unknown
 from ...cluster.workload_status import ADOPT, COPY, DUPLICATE, LEFTOVER, OURS, REFUSED, REPLACES, STRAY, VERSION
 from ...data import texts
-from ...engine.failover_label import has_lease
 from ...engine.interface import STATE
 from ...engine.labels import standby_s
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, LabelError
@@ -62,7 +60,7 @@ class Reconciler:
     """
 
     def __init__(self, store, workloads, clock, adoption, inspector, gate, takeovers, stops, ledger, host, recreate_s, last_pass, more_problems, dependents,
-                 modes, operations, switching=frozenset, stands_by=bool):
+                 modes, operations, switching, stands_by):
         self._stands_by = stands_by
         self._modes = modes
         self._refused_modes = set()
@@ -219,7 +217,7 @@ class Reconciler:
 
     def _reconcile_one(self, summary, rows, placements, statuses, problems):
         """Bring one workload and its row together. Updates ``rows``, ``statuses`` and ``problems``."""
-        local = self._takeovers.as_deployed(self.local(summary, rows.get(summary.name)), rows.get(summary.name), placements.get(summary.name))
+        local = self._takeovers.as_deployed(adoption.local_workload(summary, rows.get(summary.name)), rows.get(summary.name), placements.get(summary.name))
         name, status = local.name, adoption.status_of(local, rows.get(local.name), self._host, placements.get(local.name))
         for each in summary.containers if status != OURS else ():
             # Its row will be written from its present state.
@@ -351,16 +349,10 @@ class Reconciler:
         """Whether the row keeps its specification for now. One with another lease could not be started."""
         return bool(row.spec_hash) and local.exclusive == row.exclusive and self._is_replaced(local.name)
 
-    @staticmethod
-    def local(summary, row=None):
-        """LocalWorkload of a managed workload's Summary and its row."""
-        return replace(adoption.local_workload(summary, priority(summary.labels)), exclusive=has_lease(summary.labels, row),
-                       replaces=replaces(summary.labels))
-
     def inspected(self, summary, row):
-        """The same after its creation request was stored. Raises as store and engine do."""
+        """The LocalWorkload of a Workload after its creation request was stored. Raises as store and engine do."""
         found = self._inspector.inspect(summary)
-        return replace(self._with_lease(self.local(summary, row), summary, found, row), spec_hash=found.spec_hash)
+        return replace(self._with_lease(adoption.local_workload(summary, row), summary, found, row), spec_hash=found.spec_hash)
 
     def _starts_soon(self, summary):
         """Whether ``docker run`` may be about to start a container that it just created. Adopted now, it would count as stopped by its user."""
@@ -520,10 +512,10 @@ class Reconciler:
 
     def settled(self):
         """Whether all events so far were handled."""
-        return not self._last_pass.dirty and not self._pending_removals.waiting() and not self._stops.unrecorded(only_certain=False)
+        return not self._last_pass.dirty and not self._pending_removals.all() and not self._stops.unrecorded(only_certain=False)
 
     def pending(self):
         """Whether a pass is needed, because something that waited is due."""
         now = self._clock.monotonic()
         is_due = any(due is not None and due <= now for due in (self._refused_until, *self._created.values()))
-        return is_due or self._pending_removals.pending() or bool(self._stops.unrecorded(only_certain=True))
+        return is_due or bool(self._pending_removals.removals() or self._stops.unrecorded(only_certain=True))

@@ -153,19 +153,15 @@ class GarbageCollector:
             return ''
 
     def _stop_for_good(self, ident):
-        try:
+        # The user may have removed the copy meanwhile.
+        with contextlib.suppress(NoSuchContainer):
             self._workloads.disable_restart(ident)
             self._workloads.stop(ident)
-        except NoSuchContainer:
-            # The user removed the copy meanwhile.
-            pass
 
     def _discard(self, ident, name, indexed):
-        try:
+        # The user may have removed the copy meanwhile. The index still has to be updated.
+        with contextlib.suppress(NoSuchContainer):
             self._workloads.remove(ident)
-        except NoSuchContainer:
-            # The user removed the copy meanwhile. The index still has to be updated.
-            pass
         if indexed:
             self._store.drop_placement(self._host, name)
         self._last_pass.dirty = True

@@ -59,12 +59,3 @@ class PendingRemovals:
     def drop(self, name):
         """A removal was handled."""
         del self._removals[name]
-
-    def waiting(self):
-        """Whether any removal is left, confirmed or not."""
-        return bool(self._removals)
-
-    def pending(self):
-        """Whether a removal is confirmed and has to be handled."""
-        now = self._clock.monotonic()
-        return any(each.due <= now for each in self._removals.values())
