@@ -25,7 +25,7 @@ from ...names import WITNESS
 from ...notation import point_id_in
 from ..transfer.ssh import SshTransfer
 from .branches import past_of
-from .points import OFFSITE, Point, in_order
+from .points import OFFSITE, Point, by_name, in_order
 
 LIST, RECALL = 'history.list', 'history.recall'
 PASSED, NOT_STARTED, FAILED = 'passed', 'restored, not started', 'failed'
@@ -108,10 +108,7 @@ class History:
 
     def by_name(self) -> dict[str, list[Point]]:
         """The points of each application."""
-        found: dict[str, list[Point]] = {}
-        for each in self.points:
-            found.setdefault(each.name, []).append(each)
-        return found
+        return by_name(self.points)
 
     def pasts(self, heads: Mapping[str, Point]) -> dict[str, list[Point]]:
         """The same without other branches, such as a trial of a recovery on other hosts."""

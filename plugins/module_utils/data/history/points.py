@@ -165,6 +165,14 @@ def in_order(points: Iterable[Point]) -> list[Point]:
     return sorted({each.id: each for each in points}.values(), key=order_of)
 
 
+def by_name(points: Iterable[Point]) -> dict[str, list[Point]]:
+    """The points of each application, in the given order."""
+    found: dict[str, list[Point]] = {}
+    for each in points:
+        found.setdefault(each.name, []).append(each)
+    return found
+
+
 def deployments(points: Iterable[Point]) -> list[list[Point]]:
     """The VERSION points of each deployment of one application, oldest first. A move, a change
     of its health and a renewed certificate each add one, so the last one is up to date.

@@ -30,6 +30,7 @@ from .points import (
     VERSION,
     Point,
     as_deployed,
+    by_name,
     deployments,
     in_order,
     is_same_version,
@@ -170,10 +171,7 @@ def long_expired(arrivals: Mapping[Point, int], now: int, min_age_ms: int) -> se
     :param arrivals: {point: the time by which it had arrived, or 0 to believe its own}.
     """
     then, found = now - min_age_ms, set[Point]()
-    by_name: dict[str, list[Point]] = {}
-    for each in arrivals:
-        by_name.setdefault(each.name, []).append(each)
-    for points in by_name.values():
+    for points in by_name(arrivals).values():
         young = {each for each in points if max(each.taken_at, arrivals[each]) >= then}
         releases = {each.release for each in young}
         # Until nothing changes, or the next run would remove more.
@@ -222,10 +220,7 @@ def evicted(stored: Sequence[Point], sizes: Mapping[str, int], excess: int) -> s
 
 
 def _by_name(points: Iterable[Point]) -> Iterable[list[Point]]:
-    found: dict[str, list[Point]] = {}
-    for each in in_order(points):
-        found.setdefault(each.name, []).append(each)
-    return found.values()
+    return by_name(in_order(points)).values()
 
 
 def _last_change(points: Sequence[Point], now: int) -> int:
