@@ -29,6 +29,7 @@ from .deployment import Deployment, Record
 from .fresh_copy import FreshCopy
 from .handover import Handover
 from .plan import Running, plan
+from .supervision.lookout import Lookout
 from .supervision.supervisor import Supervisor
 
 TASK = 'deployments'
@@ -42,13 +43,14 @@ class Deployments:
     def __init__(self, *, clock: Clock, containers: ServiceContainers, engine: Engine,
                  for_each: ForEach, fresh_copy: FreshCopy, hurry: Hurry, new_id: Callable[[], str],
                  new_lock: Callable[[], Lock], operations: runner.OperationRunner,
-                 supervisor: Supervisor, switch: TrafficSwitch) -> None:
+                 lookout: Lookout, supervisor: Supervisor, switch: TrafficSwitch) -> None:
         self._clock = clock
         self._containers = containers
         self._engine = engine
         self._for_each = for_each
         self._fresh_copy = fresh_copy
         self._hurry = hurry
+        self._lookout = lookout
         self._new_id = new_id
         self._new_lock = new_lock
         self._operations = operations
@@ -192,4 +194,4 @@ class Deployments:
                 Handover, ident, name, clock=self._clock, containers=self._containers,
                 engine=self._engine, lock=self._new_lock(), switch=self._switch),
             clock=self._clock, containers=self._containers, engine=self._engine,
-            operations=self._operations, supervisor=self._supervisor)
+            lookout=self._lookout, operations=self._operations, supervisor=self._supervisor)

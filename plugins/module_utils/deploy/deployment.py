@@ -27,6 +27,7 @@ from .plan import Plan
 from .policy import policy_of
 from .supervision.baseline import Baseline
 from .supervision.failure import ComposeEnd, Failure
+from .supervision.lookout import Lookout
 from .supervision.supervisor import Deployed, Supervisor
 
 # A command that is silent for so long has lost its host.
@@ -74,13 +75,14 @@ class Deployment:
     def __init__(self, ident: str, name: str, record: Record, *, clock: Clock,
                  containers: ServiceContainers, copy: Callable[[], Steps[str]], engine: Engine,
                  new_handover: Callable[..., Handover], operations: OperationRunner,
-                 supervisor: Supervisor) -> None:
+                 lookout: Lookout, supervisor: Supervisor) -> None:
         self._ident = ident
         self._name = name
         self._clock = clock
         self._containers = containers
         self._copy = copy
         self._engine = engine
+        self._lookout = lookout
         self._operations = operations
         self._supervisor = supervisor
         self._plan = Plan.from_dict(record.plan)
@@ -189,7 +191,7 @@ class Deployment:
         # The real container is monitored in any case.
         policies = {name: policy_of({'monitor': '0s', **each})
                     for name, each in self.record.update_configs.items()}
-        watching = self._supervisor.watch(twins, self._before, policies)
+        watching = self._lookout.watch(twins, self._before, policies)
         try:
             while not self._has_ended():
                 if isinstance(step := next(watching), Wait):
@@ -242,8 +244,9 @@ class Deployment:
             yield Wait()
 
     def _is_ready(self, service: str, container: str) -> bool:
-        return self._supervisor.is_ready(service, container, self._before,
-                                         self._policies.get(service))
+        """Whether a container accepts connections. With a policy, it must also be healthy."""
+        return self._lookout.is_ready(service, self._engine.inspect(container), self._before,
+                                      service in self._policies)
 
     def _has_ended(self) -> bool:
         """Whether the command will not run Compose any more."""

@@ -15,14 +15,14 @@ from .policy import policy_of
 
 
 class Obstacle(Enum):
-    """Why a service with ``order: start-first`` stops first."""
+    """Why a service with ``order: start-first`` stops first, as a text for ``format``."""
 
     # Service.obstacle has the cause.
-    NEW_VERSION = 'new version'
-    WRITES = 'writes'
-    EXCLUSIVE = 'exclusive'
-    IS_JOB = 'is a job'
-    DEPENDENCY_STOPS = 'dependency stops'
+    NEW_VERSION = '{}'
+    WRITES = 'it can write to {}'
+    EXCLUSIVE = 'the application has the label ringfleet.exclusive'
+    IS_JOB = 'other services wait for its end'
+    DEPENDENCY_STOPS = 'it depends on {}, which is replaced too'
 
 
 @dataclass(frozen=True)

@@ -11,14 +11,6 @@ from ..lib.texts import listed
 from ..rpc.deployment import Service
 from .plan import Obstacle, Plan, Running
 
-_OBSTACLES = {
-    Obstacle.NEW_VERSION: '{}',
-    Obstacle.WRITES: 'it can write to {}',
-    Obstacle.EXCLUSIVE: 'the application has the label ringfleet.exclusive',
-    Obstacle.IS_JOB: 'other services wait for its end',
-    Obstacle.DEPENDENCY_STOPS: 'it depends on {}, which is replaced too',
-}
-
 
 def announcement(name: str, services: Mapping[str, Service], running: Mapping[str, Running],
                  plan: Plan, refused: Mapping[str, tuple[Obstacle, str]]) -> Iterator[str]:
@@ -28,7 +20,7 @@ def announcement(name: str, services: Mapping[str, Service], running: Mapping[st
             yield '%s: %s changes from %s to %s.' % (
                 name, each, running[each].image, services[each].image)
     for each, (obstacle, detail) in refused.items():
-        yield '%s stops first, because %s.' % (each, _OBSTACLES[obstacle].format(detail))
+        yield '%s stops first, because %s.' % (each, obstacle.value.format(detail))
     for each, needed in plan.needs.items():
         if each not in refused and (called := sorted(set(needed) & set(plan.twins))):
             yield 'Connections to %s will wait, because it needs %s.' % (each, listed(called))

@@ -158,15 +158,14 @@ class Forecast:
     def _wait(self, departure, report, copies, refusals):
         """A workload that would stay down."""
         row, reason = self._rows[departure.name], departure.reason
-        others = _with_copies(row, self._hosts, copies)
-        kind = obstacle(row, report, copies, bool(copies.usable(row, others, report)),
-                        refusals.is_awaited(row, self._backups.get(row.owner, ()), copies.hosts))
+        has_usable_copy = bool(copies.usable(row, _with_copies(row, self._hosts, copies), report))
+        kind = obstacle(row, report, copies, has_usable_copy, refusals.is_awaited(row, self._backups.get(row.owner, ()), copies.hosts))
         backups = [self._hosts[host] for host in self._backups.get(row.owner, ()) if host in self._hosts]
         if kind == UNDER_WAY and not row.change and not any(each.state == NORMAL for each in backups):
             kind = NO_PLACE
         if report.standby and report.data and not report.pinned and not copies.hosts:
             reason = 'no other host has a copy of its data yet'
-        is_chosen = copies.failover == MANUAL and bool(copies.usable(row, others, report))
+        is_chosen = copies.failover == MANUAL and has_usable_copy
         return {'name': row.name, 'reason': reason, 'stopped': False, 'obstacle': kind, 'accepted': is_chosen}
 
     def _waits(self, host, running):

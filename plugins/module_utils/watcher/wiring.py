@@ -373,7 +373,8 @@ class Watcher:
         self._policies = PolicyReader(self.records, outside.compose)
         self.workloads = Workloads(
             self.engine, self.records, self.for_each, self.clock, self.host, self.new_lock,
-            self._connects_hosts, self._policies.restarts, self._policies.profile_volumes)
+            lambda: bool(self.settings.tunnel_port), self._policies.restarts,
+            self._policies.profile_volumes)
 
     def _build_cluster(self, outside: Outside) -> None:
         self.last_pass = LastPass(self._wake)
@@ -612,7 +613,7 @@ class Watcher:
             is_read=lambda: bool(self.operations.claims(READING_POINTS) or self.fetcher.sending()),
             last_pass=self.last_pass, new_pool=self.new_pool, spans=self.stored_logs.spans,
             clock=self.clock, engine=self.engine, holds=self.holds, host=self.host, key=self.key,
-            log=self.log, received=self.received, records=self.records, settings=self.settings,
+            log=self.log, received=self.received, records=self.records,
             timelines=self.timelines, space=self.space, store=self.store)
         self.auditor = Auditor(
             outside.restic, self.offsite, access=self.access, catalogue=self.catalogue,
@@ -995,16 +996,16 @@ class Watcher:
             is_wanted=self.keeper.writer.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
             store=self.store, transfer=self.transfer)
+        self._switch = Switch(
+            is_starting=self.runner.is_starting,
+            accepted=self._restored, folder_of=self.fetcher.point_folder,
+            first_start=first_start, places=places, clock=self.clock, engine=self.engine,
+            host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
+            stops=self.stops, store=self.store, workloads=self.workloads,
+            operations=self.operations)
         self.restorer = Restorer(
-            announce=self._announce_restore, replayer=self.replayer,
-            switch=Switch(
-                is_starting=self.runner.is_starting,
-                accepted=self._restored, folder_of=self.fetcher.point_folder,
-                first_start=first_start, places=places, clock=self.clock, engine=self.engine,
-                host=self.host, journal=self.journal, key=self.key, last_pass=self.last_pass,
-                ledger=self.ledger, log=self.log, records=self.records, starter=self.starter,
-                stops=self.stops, store=self.store, workloads=self.workloads,
-                operations=self.operations),
+            announce=self._announce_restore, replayer=self.replayer, switch=self._switch,
             former_code=FormerCode(self.workloads.files.code, self.fetcher, self.records),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
             replicas=self.rollback, sandbox=sandbox, catalogue=self.catalogue,
@@ -1018,7 +1019,7 @@ class Watcher:
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
         self.shelf = Shelf(
-            trials=self.trials.results, access=self.access, holds=self.holds,
+            trials=self.trials.results, access=self.access,
             auditor=self.auditor, keeper=self.keeper, offsite=self.offsite, settings=self.settings)
         self.doubts = Doubts(self.catalogue, self.clock, self.timelines)
         self.arrivals = Arrivals(
@@ -1040,7 +1041,7 @@ class Watcher:
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
                 operations=self.operations, standby=self.standby, store=self.store,
                 workloads=self.workloads),
-            present=self.present,
+            present=self.present, timelines=self.timelines, waiting=self.waiting,
             access=self.access, catalogue=self.catalogue, clock=self.clock, host=self.host,
             hurry=self.hurry, key=self.key, ledger=self.ledger,
             lookups=self.lookups, members=self.members, new_id=self.new_id,
@@ -1058,7 +1059,7 @@ class Watcher:
             stops=self.stops, store=self.store, workloads=self.workloads, files=self.records,
             waiting=self.waiting)
         self.supervisor = Supervisor(
-            clock=self.clock, engine=self.engine, host=self.host, journal=self.journal,
+            clock=self.clock, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
             standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
             pause_gate=self.pause_gate, last_pass=self.last_pass, judge=self.judge, shared=shared)
@@ -1083,7 +1084,7 @@ class Watcher:
                 store=self.store, clock=self.clock),
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
-            supervisor=self.supervisor, switch=self.traffic_switch)
+            lookout=self.lookout, supervisor=self.supervisor, switch=self.traffic_switch)
 
     def _build_passes(self) -> None:
         listeners = (
@@ -1238,9 +1239,8 @@ class Watcher:
         every(20.0, 'old data', only(self.deletion.run), self.new_pool('proven deletion', 1))
         aside(30.0, 'disks', self.disks.check)
         every(self.operations.period_s, OPERATIONS_TASK, self._run_operations)
-        every(self.deployments.period_s, DEPLOYMENTS_TASK, self.deployments.run,
-              self.new_pool(DEPLOYMENTS_TASK, 1))
-        every(10.0, 'twins', self.deployments.sweep, self.new_pool('twins', 1))
+        aside(self.deployments.period_s, DEPLOYMENTS_TASK, self.deployments.run)
+        aside(10.0, 'twins', self.deployments.sweep)
         if settings.history_percent and settings.docker_url:
             aside(1.0, 'versions', only(self.recorder.run))
             aside(10.0, 'branches', only(self.doubts.run))
@@ -1413,7 +1413,7 @@ class Watcher:
             self.dead_docker.problems, self.power.problems, self.renewed.problems,
             self.virtual_address.problems, self.lost_data.problems, self.log_handover.problems,
             self.standings.problems, self.streamer.problems, self.log_retention.problems,
-            self.recorder.problems, self.doubts.problems, self.restorer.problems,
+            self.recorder.problems, self.doubts.problems, self._switch.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
@@ -1633,9 +1633,6 @@ class Watcher:
 
     def _is_moving(self) -> bool:
         return bool(self.migrations.active)
-
-    def _connects_hosts(self) -> bool:
-        return bool(self.settings.tunnel_port)
 
     def _follow_tunnel(self) -> float:
         """With a new key, no packet passes until the other hosts know it."""

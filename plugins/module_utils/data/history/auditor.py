@@ -206,9 +206,6 @@ class Auditor:
                 for each in self._catalogue.read().trials.values()):
             self._note(due_at=now, all_at=now, reads_all=True)
 
-    def _may_delete(self) -> bool:
-        return not self._is_append_only()
-
     def _check(self) -> None:
         audit, where, tags = self._audit, self._repository.where(), self._repository.tags
         damage = self._restic.check(where, *(1, 1) if audit.reads_all else (audit.share, SHARES))
@@ -221,7 +218,7 @@ class Auditor:
         # The same share is read until it is sound. restic's shares go by the first byte of a pack.
         self._note(due_at=now + _DAY_MS, cause=damage.cause, reads_all=False, share=next(
             (int(each[:2], 16) % SHARES + 1 for each in damage.packs), audit.share))
-        if self._may_delete():
+        if not self._is_append_only():
             # A damaged pack may have other people's data, who may know a better way to save it.
             is_ours = all(tags.items() <= each.tags.items()
                           for each in self._restic.scan(where, {}))
@@ -250,7 +247,7 @@ class Auditor:
         if not replaced:
             return
         is_changed = bool([key for key in replaced.values() if self._asked.pop(key, 0)])
-        if self._may_delete():
+        if not self._is_append_only():
             # The next check reports a snapshot that stays.
             with contextlib.suppress(HistoryError):
                 self._restic.forget(self._repository.where(), sorted(replaced))

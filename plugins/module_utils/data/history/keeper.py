@@ -27,7 +27,6 @@ from ...lib.problems.problem import Problem
 from ...lib.timestamps import time_of
 from ...lib.workers import Workers
 from ...model import RUNNING
-from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.code import LARGEST, REST_S, Code
 from ...workloads.host_files import FOLDER, HostFiles
@@ -66,7 +65,7 @@ class Keeper:
                  is_read: Callable[[], bool], key: bytes, last_pass: LastPass, log: Logger,
                  writer: Writer, new_pool: Callable[[str, int], Workers],
                  received: ReceivedCopies, records: HostFiles, spans: Callable[[str], list[Span]],
-                 settings: Settings, timelines: Timelines, space: Space, store: Store) -> None:
+                 timelines: Timelines, space: Space, store: Store) -> None:
         self._restic = restic
         self._access = access
         self._clock = clock
@@ -81,7 +80,6 @@ class Keeper:
         self._log = log
         self._received = received
         self._files = records
-        self._settings = settings
         self._timelines = timelines
         self._space = space
         self._spans = spans
@@ -134,8 +132,10 @@ class Keeper:
             return 'it has no room for the point. %s' % MORE_ROOM
         return self.writer.lacks or str(self._problems.get(name, ''))
 
-    def stores_version(self, name: str) -> bool:
-        """Whether a version of an application is about to be stored."""
+    def is_storing(self, name: str) -> bool:
+        """Whether a point or a version of an application is about to be stored."""
+        if any(each.point.name == name for each in self._holds.all()) and not self.has_failed(name):
+            return True
         return not self._problems.get(name + ' version') and any(
             each.point.name == name for each in self._timelines.waiting())
 

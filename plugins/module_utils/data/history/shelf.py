@@ -12,7 +12,6 @@ from ...settings import Settings
 from .access import Access
 from .auditor import Auditor
 from .catalogue import LIST, Listing, Trial
-from .holds import Holds
 from .keeper import Keeper
 from .offsite import OffsiteCopier
 from .repository import Repository
@@ -21,29 +20,28 @@ from .repository import Repository
 class Shelf:
     """Reads only memory. :param trials: returns the last Trial of each application here."""
 
-    def __init__(self, *, access: Access, auditor: Auditor, holds: Holds, keeper: Keeper,
+    def __init__(self, *, access: Access, auditor: Auditor, keeper: Keeper,
                  offsite: OffsiteCopier, settings: Settings,
                  trials: Callable[[], Mapping[str, Trial]]) -> None:
         self._access = access
         self._auditor = auditor
-        self._holds = holds
         self._keeper = keeper
         self._offsite = offsite
         self._settings = settings
         self._trials = trials
 
-    def listing(self, name: str) -> Listing:
-        """The Listing for an application, or for all with ''."""
+    @method(LIST)
+    def list(self, name: str) -> dict[str, object]:
+        """The Listing for an application, or for all with '', as a dictionary."""
         keeper, offsite = self._keeper, self._offsite
         if not self._settings.docker_url or not self._settings.history_percent:
-            return Listing()
+            return vars(Listing())
         is_unread = self._access.offsite is not None and offsite.age_s() < 0
         problem = keeper.problem() or (
             'it cannot read the repository outside the fleet: %s' % offsite.failure
             if is_unread and offsite.failure else '')
-        is_storing = any(name == each.point.name and not keeper.has_failed(name)
-                         for each in self._holds.all()) or keeper.stores_version(name)
-        return Listing(
+        is_busy = is_unread or keeper.is_storing(name) or not keeper.repository.is_listed
+        return vars(Listing(
             *_content(keeper.repository, name), *_content(offsite.repository, name),
             offsite_age_s=offsite.age_s(), problem=problem, keeps_none=keeper.keeps_none,
             room=keeper.room, coming=tuple(sorted(keeper.coming())), failure=keeper.failure(name),
@@ -54,12 +52,7 @@ class Shelf:
                 'cannot be read' if offsite.failure else ''),
             trials={each: trial.to_dict() for each, trial in self._trials().items()
                     if name in ('', each)},
-            is_pending=not problem and (is_unread or is_storing or not keeper.repository.is_listed))
-
-    @method(LIST)
-    def list(self, name: str) -> dict[str, object]:
-        """The same as a dictionary."""
-        return vars(self.listing(name))
+            is_pending=not problem and is_busy))
 
 
 def _content(repository: Repository,

@@ -73,12 +73,9 @@ class Timelines:
 
     def heads(self) -> dict[str, Point]:
         """The last step of each application that has one."""
-        return {each.point.name: each.head for each in self.all() if each.point.branch}
-
-    def all(self) -> list[Timeline]:
-        """All Timelines in the ring."""
-        return [value_in(row, Timeline) for row in self._store.scan(FleetRow)
-                if row.key.startswith(_KEY)]
+        lines = [value_in(row, Timeline) for row in self._store.scan(FleetRow)
+                 if row.key.startswith(_KEY)]
+        return {each.point.name: each.head for each in lines if each.point.branch}
 
     def change(self, name: str, change: Callable[[Timeline], Timeline]) -> Timeline:
         """Replace a Timeline by ``change(timeline)``, and return it."""

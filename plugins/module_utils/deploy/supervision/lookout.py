@@ -91,7 +91,7 @@ class Lookout:
 
     def has_ended_by_itself(self, container: Inspected) -> bool:
         """Whether a container is known to have ended without a signal."""
-        return self._stops.stopper(container) is Stopper.ITSELF and (
+        return self._stops.has_ended_by_itself(container) and (
             not self._stops.is_signalled(container['Id']))
 
     def has_crashed(self, container: Inspected, within_s: float) -> bool:

@@ -17,7 +17,7 @@ from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
 from ...data.standby.pause_gate import PauseGate
 from ...engine.create_request import labels_of, name_of
-from ...engine.interface import Engine, Inspected
+from ...engine.interface import Inspected
 from ...engine.labels import is_true
 from ...errors import (
     EngineUnavailable,
@@ -84,7 +84,7 @@ class Deployed:
 class Supervisor:
     """``before`` is the Baseline that the method of that name has returned."""
 
-    def __init__(self, *, clock: Clock, engine: Engine, host: str, journal: Journal,
+    def __init__(self, *, clock: Clock, host: str, journal: Journal,
                  lookout: Lookout, operations: OperationRunner, present: Present,
                  standings: Standings, store: Store, timelines: Timelines,
                  way_back: WayBack, pause_gate: PauseGate, last_pass: LastPass, judge: Judge,
@@ -93,7 +93,6 @@ class Supervisor:
         self._shared = shared
         self._last_pass = last_pass
         self._clock = clock
-        self._engine = engine
         self._host = host
         self._journal = journal
         self._lookout = lookout
@@ -186,20 +185,6 @@ class Supervisor:
         self._standings.change(name, seen=tuple(each['Id'] for each in containers),
                                moves=tuple(sorted(moves)), fingerprints=fingerprints_of(containers))
 
-    def is_ready(self, service: str, ident: str, before: Baseline,
-                 policy: UpdatePolicy | None) -> bool:
-        """Whether a container accepts connections. With a policy, it must also be healthy."""
-        try:
-            return self._lookout.is_ready(service, self._engine.inspect(ident), before,
-                                          policy is not None)
-        except NoSuchContainer:
-            return False
-
-    def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
-              policies: Mapping[str, UpdatePolicy]) -> Steps[Failure | None]:
-        """Wait until containers, by service, are ready and ``monitor`` is over."""
-        return self._lookout.watch(containers, before, policies)
-
     def log_of(self, ident: str) -> str:
         """The last lines of the container that has failed in an operation, or ''."""
         return next((each.failure.log for each in self._standings.known.values()
@@ -232,8 +217,10 @@ class Supervisor:
                 if deployed.tolerates(failure):
                     return (yield from self._confirmed(
                         deployed, '%s is deployed, but %s.%s' % (name, failure, note)))
-            self._standings.change(name, operation=deployed.id, is_returning=False,
-                                   failure=failure or self._visible_failure(deployed))
+            if not failure and deployed.end is ComposeEnd.FAILED:
+                # A new container may show what has made Compose give up.
+                failure = self._symptom(deployed)
+            self._standings.change(name, operation=deployed.id, is_returning=False, failure=failure)
         try:
             return (yield from self._mend(deployed))
         except (StoreError, EngineUnavailable, NoSuchContainer):
@@ -296,12 +283,6 @@ class Supervisor:
             if watched:
                 return failure, (yield from self._way_back.record(name))
         return failure, ''
-
-    def _visible_failure(self, deployed: Deployed) -> Failure | None:
-        """What has made Compose give up, if a new container shows it."""
-        if deployed.end is not ComposeEnd.FAILED:
-            return None
-        return self._symptom(deployed)
 
     def _symptom(self, deployed: Deployed) -> Failure | None:
         return next(filter(None, map(self._lookout.symptom, self._changed(deployed))), None)

@@ -33,6 +33,7 @@ from ...data.history.points import (
     is_same_version,
     streams_of,
 )
+from ...data.history.timelines import Timelines
 from ...data.history.version_labels import VersionLabels
 from ...data.ledger import Ledger
 from ...data.transfer.ssh import SshTransfer
@@ -83,8 +84,9 @@ class HistoryApi:
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
                  best_host: Callable[[str], str], for_each: ForEach,
-                 wal_logs: FleetLogs) -> None:
-        self._waiting = Waiting(clock=clock, hurry=hurry, new_id=new_id, store=store)
+                 timelines: Timelines, waiting: Waiting, wal_logs: FleetLogs) -> None:
+        self._timelines = timelines
+        self._waiting = waiting
         self._wal_logs = wal_logs
         self._jobs = jobs
         self._best_host = best_host
@@ -125,7 +127,7 @@ class HistoryApi:
             self._jobs.start('read', self._read_recent)
         history = self._recent if recent else self._catalogue.read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
-        heads = self._present.heads()
+        heads = self._timelines.heads()
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
                 'at_risk': self._at_risk(history, heads,
                                          owned & {_checked(name)} if name else owned),

@@ -90,8 +90,8 @@ def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str,
             head = replace(own[-1], origin=origins[own[-1].branch]) if own else None
         point, other = _newest(earlier, head, now)
     run = _run_of(deployments(branches.past_of(points, point)), point)
-    return Choice(point, _with_files(points, point), health=run[-1].health if run else '',
-                  other=other)
+    with_files = point if point.digest else branches.with_compose_files(points, point)
+    return Choice(point, with_files, health=run[-1].health if run else '', other=other)
 
 
 def _no_point(name: str, points: Sequence[Point]) -> HistoryError:
@@ -158,10 +158,6 @@ def _up_to(name: str, points: Sequence[Point], moment: int, now: int,
         raise HistoryError('Application %s has no point from before %s; its oldest is from %s' % (
             name, time_of(moment), time_of(usable[0].taken_at)), _SEE % name)
     return sorted(found, key=order_of)
-
-
-def _with_files(points: Sequence[Point], point: Point) -> Point | None:
-    return point if point.digest else branches.with_compose_files(points, point)
 
 
 def _run_of(runs: Sequence[list[Point]], point: Point) -> list[Point]:

@@ -51,14 +51,14 @@ class FormerData:
                 files.kind(path) == MISSING for path in entry.former.values()) or any(
                 each.point.id == ident for each in self._holds.all()):
             return
+        spec = kept(self._store, self._key, entry.name, digest)
         # An application that cannot move may mount folders of its host, which are in no point.
-        of_host = left_out(kept(self._store, self._key, entry.name, digest).request)
+        of_host = left_out(spec.request)
         entry = replace(entry, former={name: path for name, path in entry.former.items()
                                        if path not in map(files.real, of_host)})
         size = sum(map(files.disk_usage, entry.former.values()))
         point = described(Point(ident, entry.name, BEFORE_RESTORE, entry.stopped_at, self._host,
-                                size=size, **entry.old_position), self._key,
-                          kept(self._store, self._key, entry.name, digest))
+                                size=size, **entry.old_position), self._key, spec)
         folder = self._access.folder('held', ident)
         try:
             if self._spare() < size:

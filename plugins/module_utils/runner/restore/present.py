@@ -135,10 +135,6 @@ class Present:
         line = self._timelines.read(name)
         return not line.point.branch or line.containers == (spec.digest[:12],)
 
-    def heads(self) -> dict[str, Point]:
-        """The last step of each application that has one."""
-        return self._timelines.heads()
-
     def head(self, name: str, spec: Spec | None = None) -> Point | None:
         """The last step of an application; None if it has none.
 

@@ -27,7 +27,6 @@ from ...data.wal.replay.timeline import next_timeline, note_timeline
 from ...engine import images
 from ...engine.interface import Engine
 from ...errors import HistoryError, OperationRefused, RingfleetError
-from ...lib.problems.problem import Problem
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
@@ -387,10 +386,6 @@ class Restorer:
                 with contextlib.suppress(OperationRefused):
                     self._operations.start(operation, self.resume_in_place(operation, {}),
                                            entry.name)
-
-    def problems(self) -> list[Problem]:
-        """The restores that are under way or stuck."""
-        return list(self._switch.problems())
 
     def tidy(self) -> None:
         """Delete the restored files that nothing needs any more. Their points still exist."""
