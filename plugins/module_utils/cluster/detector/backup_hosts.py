@@ -37,53 +37,33 @@ def walk(start, ring):
             yield host
 
 
-def backups(host, places, token_of):
-    """Names of the backups of ``host``: two, or fewer if there are not enough other living hosts.
+def all_backups(places, token_of):
+    """{host: names of its backups} for every host: two, or fewer if there are not enough other living hosts.
 
     The first backup is the next host on the ring. The second is the next host on a rack that neither the host nor the first backup is on, or
-    simply the next host if there is no such rack. Hosts with unknown tokens come last, by name.
+    simply the next host if there is no such rack. Hosts with unknown tokens come last, by name. Hosts that are down are included, because their
+    backups take over.
 
-    :param places: a Place for every host, including ``host``. :param token_of: function from a name to its token, as the ring's partitioner.
+    :param places: a Place for every host. :param token_of: function from a name to its token, as the ring's partitioner.
     """
-    return _Walks(places, token_of).backups(host)
+    ring, living = ring_of(places), {each.host: each.rack for each in places if each.living}
+    racks, without_tokens = set(living.values()), sorted(each.host for each in places if not each.tokens)
 
-
-def all_backups(places, token_of):
-    """{host: its backups} for every host. Hosts that are down are included, because their backups take over."""
-    walks = _Walks(places, token_of)
-    return {each.host: walks.backups(each.host) for each in places}
-
-
-class _Walks:
-    """The ring of these places, prepared once for many walks. A walk stops as soon as it has found the second backup."""
-
-    def __init__(self, places, token_of):
-        self._token_of = token_of
-        self._ring = ring_of(places)
-        self._places = {each.host: each for each in places}
-        self._names = sorted(self._places)
-        self._racks = {each.rack for each in places if each.living}
-
-    def backups(self, host):
-        others = self._others(host)
+    def backups(place):
+        # A walk stops as soon as it has found the second backup.
+        others = (name for name in chain(walk(token_of(place.host), ring), without_tokens) if name != place.host and name in living)
         first = next(others, None)
         if first is None:
             return ()
-        other_racks = self._racks - {self._places[host].rack, self._places[first].rack}
+        other_racks = racks - {place.rack, living[first]}
         for name in others:
-            if not other_racks or self._places[name].rack in other_racks:
+            if not other_racks or living[name] in other_racks:
                 return (first, name)
         return (first,)
 
-    def _others(self, host):
-        """Yields the other living hosts in ring order, then those without tokens."""
-        seen = {host}
-        for name in chain(walk(self._token_of(host), self._ring), self._names):
-            if name not in seen and self._places[name].living:
-                seen.add(name)
-                yield name
+    return {each.host: backups(each) for each in places}
 
 
-def observes(me, places, token_of):
-    """Names of the hosts that ``me`` observes, sorted: every host that has ``me`` as a backup."""
-    return tuple(sorted(host for host, found in all_backups(places, token_of).items() if me in found))
+def observes(me, backups):
+    """Names of the hosts that ``me`` observes, sorted: every host that has ``me`` as a backup. :param backups: the result of ``all_backups``."""
+    return tuple(sorted(host for host, found in backups.items() if me in found))

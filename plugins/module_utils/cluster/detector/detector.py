@@ -73,8 +73,8 @@ class FailureDetector:
         now = self._clock.monotonic()
         self._outage.update(self._heartbeats.reads.counted)
         if now >= self._backups_due:
-            self._observed, self._backups_due = frozenset(backup_hosts.observes(self._me, self.places(), self._token_of)), now + _BACKUPS_S
-            self.observers = backup_hosts.backups(self._me, self.places(), self._token_of) if self._membership.own() in self._members() else ()
+            backups, self._backups_due = backup_hosts.all_backups(self.places(), self._token_of), now + _BACKUPS_S
+            self._observed, self.observers = frozenset(backup_hosts.observes(self._me, backups)), backups.get(self._me, ())
         down = {(row.host, row.generation) for row in self._membership.hosts() if row.state == DOWN}
         self._down_since = {key: self._down_since.get(key, now) for key in down}
         silent = {row.host for row in self._members() if reports_silent_docker(self._heartbeats.heartbeat_of(row.host))}
@@ -98,7 +98,7 @@ class FailureDetector:
 
     def is_calm(self, period_s):
         """Whether a heartbeat round may skip its reads, see calm.py. :param period_s: that of the rounds."""
-        rows = [row for row in self._members() if row.host != self._me]
+        rows = self._membership.others()
         reads, now = self._heartbeats.reads, self._clock.monotonic()
         if self.alerted or reads.detector_suspended(now, self._suspect_after_s) or any(row.state == DOWN for row in rows):
             return False
@@ -248,7 +248,7 @@ class FailureDetector:
         return [row for row in self._membership.hosts() if row.state != LEFT]
 
     def _others(self):
-        return [row for row in self._membership.hosts() if row.host != self._me and row.state not in (LEFT, DOWN)]
+        return [row for row in self._membership.others() if row.state != DOWN]
 
     def _signs(self, row):
         answers, read = self._routes.answers_of(row.host), self._heartbeats.signals_of(row.host)

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.backup_hosts import Place, all_backups, backups, observes
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.detector.backup_hosts import Place, all_backups, observes
 from ansible_collections.ringfleet.core.plugins.module_utils.store.partitioner import token_of
 from hypothesis import given
 from hypothesis import strategies as st
@@ -21,6 +21,10 @@ def start_of(name):
 
 # Owners of the tokens, from 0 upwards: a b c d a c b d
 RING = [Place('a', (10, 150)), Place('b', (20, 210)), Place('c', (30, 190)), Place('d', (40, 310))]
+
+
+def backups(host, places, token):
+    return all_backups(places, token)[host]
 
 
 def racks(**given_racks):
@@ -53,8 +57,8 @@ def test_the_search_includes_the_starting_token_and_wraps_around():
 
 
 def test_a_host_is_observed_by_its_backups():
-    assert observes('d', RING, start_of) == ('c',)
-    assert observes('b', RING, start_of) == ('a', 'c', 'd')
+    assert observes('d', all_backups(RING, start_of)) == ('c',)
+    assert observes('b', all_backups(RING, start_of)) == ('a', 'c', 'd')
 
 
 def test_tokens_match_those_of_cassandra():
@@ -78,7 +82,7 @@ def test_every_host_computes_the_same_backups(places, chance):
     chance.shuffle(shuffled)
     assert all_backups([replace(each, tokens=each.tokens[::-1]) for each in shuffled], token_of) == expected
     assert all(backups(each.host, shuffled, token_of) == expected[each.host] for each in places)
-    assert all((me.host in expected[host]) is (host in observes(me.host, shuffled, token_of)) for me in places for host in expected)
+    assert all((me.host in expected[host]) is (host in observes(me.host, all_backups(shuffled, token_of))) for me in places for host in expected)
 
 
 @given(fleets())
