@@ -12,7 +12,7 @@ import os
 from dataclasses import dataclass
 
 from ...errors import SampleError
-from .pressure import LASTING, figure, some_avg10
+from .pressure import pressures
 
 _NS = 1e9
 _US = 1e6
@@ -173,6 +173,4 @@ def _own_kills(kills, limit_met):
 
 
 def _pressures(folder):
-    texts = {name: read_text('%s/%s.pressure' % (folder, name)) for name in ('cpu', 'memory', 'io')}
-    return dict({name + '_pressure': some_avg10(text) for name, text in texts.items()},
-                **{field: figure(texts[name], row, 'avg60') for field, name, row in LASTING})
+    return pressures(lambda name: read_text('%s/%s.pressure' % (folder, name)))

@@ -8,9 +8,7 @@ import os
 
 from ...model import HostLoad
 from .cgroup import read_text
-from .pressure import LASTING, figure, some_avg10
-
-RESOURCES = ('cpu', 'memory', 'io')
+from .pressure import pressures
 
 
 def _machine_cpu_s(root):
@@ -56,17 +54,15 @@ class HostSampler:
         if self._before is not None and now > self._before[0]:
             rate = max(0.0, (busy - self._before[1]) / (now - self._before[0]))
         self._before = (now, busy)
-        texts = self._pressures(limited_cpu or limited_memory)
         return HostLoad(
             cpu_capacity=top.cpu_limit if limited_cpu else self._cores, cpu_used=round(rate, 3),
             memory_capacity=top.memory_limit if limited_memory else total,
             memory_used=top.memory if limited_memory else used,
-            containers=containers, **{name + '_pressure': some_avg10(text) for name, text in texts.items()},
-            **{field: figure(texts[name], row, 'avg60') for field, name, row in LASTING})
+            containers=containers, **self._pressures(limited_cpu or limited_memory))
 
     def _pressures(self, limited):
-        """Texts of the pressure files of the host's top control group if that has a limit, otherwise of the whole machine."""
+        """The pressure fields of the host's top control group if that has a limit, otherwise of the whole machine."""
         unified = self._cgroups.top().get('')
         if limited and unified is not None:
-            return {name: self._cgroups.text('%s/%s.pressure' % (unified, name)) for name in RESOURCES}
-        return {name: self._cgroups.text('%s/proc/pressure/%s' % (self._root, name)) for name in RESOURCES}
+            return pressures(lambda name: self._cgroups.text('%s/%s.pressure' % (unified, name)))
+        return pressures(lambda name: self._cgroups.text('%s/proc/pressure/%s' % (self._root, name)))

@@ -6,13 +6,18 @@ from __future__ import annotations
 
 ABSENT = -1.0
 
-# The figures that show whether a host is overloaded, each over the last minute: (field, resource, row).
-LASTING = (('cpu_some60', 'cpu', 'some'), ('memory_full60', 'memory', 'full'), ('io_full60', 'io', 'full'))
+# The figures that show whether a host is overloaded, each over the last minute: {resource: the row of its file}.
+_LASTING = {'cpu': 'some', 'memory': 'full', 'io': 'full'}
 
 
-def some_avg10(text):
-    """The value "some avg10" of a pressure file in percent, or -1 without PSI or without the file."""
-    return figure(text, 'some', 'avg10')
+def pressures(text_of):
+    """The pressure fields of a HostLoad or of Counters, such as ``io_pressure`` and ``io_full60``. :param text_of: (resource) to its pressure file, or None."""
+    found = {}
+    for name, row in _LASTING.items():
+        text = text_of(name)
+        found[name + '_pressure'] = figure(text, 'some', 'avg10')
+        found['%s_%s60' % (name, row)] = figure(text, row, 'avg60')
+    return found
 
 
 def figure(text, row, column):

@@ -87,7 +87,7 @@ def test_missing_control_groups_are_an_error(tmp_path):
 
 def test_pressure_is_parsed_and_minus_one_if_missing():
     assert pressure.figure(PSI, 'full', 'avg60') == 0.5
-    assert pressure.some_avg10(None) == pressure.some_avg10('') == -1.0
+    assert pressure.figure(None, 'some', 'avg10') == pressure.figure('', 'some', 'avg10') == -1.0
 
 
 class Top:
