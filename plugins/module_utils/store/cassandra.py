@@ -16,7 +16,7 @@ from ..lib.timestamps import day_of, hour_of, hours_between
 from ..model import Heartbeat, ClusterEvent, Decision, HostLoad, LoadReport, MoveRow, Placement
 from .codec import to_cell, to_row
 from .connection import LWT, READ, RETRY_CONNECT_S, WRONG_PASSWORD
-from .interface import CONDITIONAL, Endpoint, OpenMove, Store, check_spec_size, new_nonce
+from .interface import CONDITIONAL, Endpoint, OpenMove, Store, check_spec_size
 from .schema import DECISIONS_TTL_S
 from .statements import DECISION_COLUMNS, Statements
 
@@ -50,8 +50,8 @@ class CassandraStore(Store):
     :param address: this host's address, by which its own ring node is found. :param wall: seconds since the epoch.
     """
 
-    def __init__(self, make_cluster, address, nonces=new_nonce, wall=time.time):
-        super().__init__(nonces)
+    def __init__(self, make_cluster, address, wall=time.time):
+        super().__init__()
         self._make_cluster = make_cluster
         self._address = address
         self._cluster = None
@@ -86,9 +86,12 @@ class CassandraStore(Store):
         """True once connected; for start-up and tests."""
         return self._connected.wait(timeout_s)
 
-    def _run(self, statement, values=(), profile=None, host=None):
-        if self._session is None:
+    def _check_connected(self):
+        if not self._connected.is_set():
             raise StoreUnavailable('The ring is out of reach: %s' % self._problem, _CHECK_NODE)
+
+    def _run(self, statement, values=(), profile=None, host=None):
+        self._check_connected()
         options = {'execution_profile': profile} if profile else {}
         try:
             return [SimpleNamespace(**row) for row in self._session.execute(statement, values, host=host, **options)]
@@ -102,8 +105,7 @@ class CassandraStore(Store):
             try:
                 return self._run(statement, values, profile)
             except StoreUnavailable:
-                if self._session is None:
-                    raise
+                continue
         return self._run(statement, values, profile)
 
     # -- conditional rows -------------------------------------------------------------------------------------------
@@ -124,8 +126,6 @@ class CassandraStore(Store):
         else:
             statement = self._prepared.update[type(row)]
             values = [cells[name] for name in names if name != key] + [cells[key], expected]
-        if self._session is None:
-            raise StoreUnavailable('The ring is out of reach: %s' % self._problem, _CHECK_NODE)
         try:
             return self._session.execute(statement, values, execution_profile=LWT).was_applied
         except cassandra.Unavailable as exc:
@@ -139,8 +139,7 @@ class CassandraStore(Store):
 
     @property
     def _prepared(self):
-        if self._statements is None:
-            raise StoreUnavailable('The ring is out of reach: %s' % self._problem, _CHECK_NODE)
+        self._check_connected()
         return self._statements
 
     # -- what the local ring node knows -----------------------------------------------------------------------------

@@ -15,12 +15,12 @@ it. A write is never simply repeated.
 """
 from __future__ import annotations
 
-import threading
 import uuid
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
 
 from ..errors import Conflict, OutcomeUnknown, SpecTooLarge
+from ..lib.notes import Notes
 from ..model import WorkloadRow, FleetRow, HostRow
 
 SPEC_LIMIT = 1 << 20
@@ -78,8 +78,7 @@ class Store(ABC):
 
     def __init__(self, nonces=new_nonce):
         self._nonces = nonces
-        self._unsettled = {}
-        self._unsettled_lock = threading.Lock()
+        self._unsettled = Notes()
 
     # -- conditional rows -------------------------------------------------------------------------------------------
 
@@ -105,8 +104,7 @@ class Store(ABC):
         :raises OutcomeUnknown: it is not known yet whether the write was applied. The next swap of this row finds out first.
         """
         kind, key = type(after), self.key_of(after)
-        with self._unsettled_lock:
-            pending = self._unsettled.get((kind, key))
+        pending = self._unsettled.get((kind, key))
         if pending is not None:
             self._settle(*pending)
             raise Conflict('%s %s: the outcome of an earlier write was unknown until now' % (CONDITIONAL[kind][0], key),
@@ -127,47 +125,38 @@ class Store(ABC):
         :raises Conflict: another writer changed the row at the same time.
         """
         before = self.read(kind, key)
-        return self.swap(before, before if before is not None else self._empty(kind, key))
+        return self.swap(before, before or kind(key))
 
     def _settle(self, before, after):
         kind, key = type(after), self.key_of(after)
-        with self._unsettled_lock:
-            self._unsettled[(kind, key)] = (before, after)
+        self._unsettled.put((kind, key), (before, after))
         expected = before.nonce if before is not None else None
         for _attempt in range(_SETTLE_ATTEMPTS):
             now = self.read(kind, key)
             nonce = now.nonce if now is not None else None
             if nonce == after.nonce:
-                self._forget(kind, key)
+                self._unsettled.drop((kind, key))
                 return after
             if nonce != expected:
-                self._forget(kind, key)
+                self._unsettled.drop((kind, key))
                 raise Conflict('%s %s was changed by another writer' % (CONDITIONAL[kind][0], key),
                                'Read the row again.')
-            barrier = replace(before if before is not None else self._empty(kind, key), nonce=self._nonces())
+            barrier = replace(before or kind(key), nonce=self._nonces())
             try:
                 applied = self._cas(barrier, expected)
             except OutcomeUnknown:
                 continue
             if applied:
-                self._forget(kind, key)
+                self._unsettled.drop((kind, key))
                 raise Conflict('%s %s: the write was lost and can no longer apply' % (CONDITIONAL[kind][0], key),
                                'Read the row again.')
         raise OutcomeUnknown('%s %s: it is not known yet whether the last write was applied' % (CONDITIONAL[kind][0], key),
                              'This resolves itself once the ring has a quorum again.')
 
-    def _forget(self, kind, key):
-        with self._unsettled_lock:
-            self._unsettled.pop((kind, key), None)
-
     @staticmethod
     def key_of(row):
         """The key of a conditional row."""
         return getattr(row, CONDITIONAL[type(row)][1])
-
-    @staticmethod
-    def _empty(kind, key):
-        return kind(**{CONDITIONAL[kind][1]: key})
 
     # -- what the local ring node knows -----------------------------------------------------------------------------
 

@@ -106,6 +106,6 @@ def test_a_connection_that_fails_during_a_request_means_that_the_store_is_unavai
         with pytest.raises(StoreUnavailable, match=type(error).__name__):
             store.swap(HostRow('h1', nonce='n1'), HostRow('h1', state='normal'))
         # The write may have been applied, so the next write of this row must first find out.
-        assert list(store._unsettled) == [(HostRow, 'h1')]
+        assert list(store._unsettled.all()) == [(HostRow, 'h1')]
     finally:
         store.close()
