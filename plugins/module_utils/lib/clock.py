@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import time
 from datetime import tzinfo
-from typing import Protocol
 
 from .host_zone import host_zone
 
@@ -14,44 +13,32 @@ from .host_zone import host_zone
 STEP_MS = 1000
 
 
-class Clock(Protocol):
-    """The methods of SystemClock."""
-
-    def monotonic(self) -> float:
-        """Seconds; never goes back."""
-
-    def boottime(self) -> float:
-        """Seconds since the boot."""
-
-    def wall(self) -> int:
-        """Milliseconds since the epoch."""
-
-    def zone(self) -> tzinfo:
-        """The time zone of the host."""
-
-
 class SystemClock:
     """Use ``monotonic`` for timeouts and ``wall`` for times that people read."""
 
     @staticmethod
-    def monotonic():
+    def monotonic() -> float:
         """Seconds; never goes back."""
         return time.monotonic()
 
     @staticmethod
-    def boottime():
+    def boottime() -> float:
         """Seconds since the boot, including suspended time. All processes of a host share this clock."""
         return time.clock_gettime(time.CLOCK_BOOTTIME)
 
     @staticmethod
-    def wall():
+    def wall() -> int:
         """Milliseconds since the epoch."""
         return int(time.time() * 1000)
 
     @staticmethod
-    def zone():
+    def zone() -> tzinfo:
         """The time zone of the host."""
         return host_zone()
+
+
+# For annotations, where the clock of the simulator may take its place.
+Clock = SystemClock
 
 
 def offset_ms(clock):

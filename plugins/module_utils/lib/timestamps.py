@@ -4,7 +4,9 @@
 """Compares wall-clock milliseconds, and converts them to UTC text, among others to the days and hours by which append-only tables are partitioned."""
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
+
+_HOUR_MS = 3600 * 1000
 
 
 def _utc(at):
@@ -28,11 +30,7 @@ def hour_of(at):
 
 def hours_between(first_at, last_at):
     """All hours from ``first_at`` to ``last_at``, both included, oldest first."""
-    now, hours = _utc(first_at).replace(minute=0, second=0, microsecond=0), []
-    while now <= _utc(last_at):
-        hours.append(now.strftime('%Y-%m-%dT%H'))
-        now += timedelta(hours=1)
-    return hours
+    return [hour_of(at) for at in range(int(first_at) // _HOUR_MS * _HOUR_MS, int(last_at) + 1, _HOUR_MS)]
 
 
 def is_before(at, noted_at, now):

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import os
 
-from .mount_table import mount_of, mounts
+from .mount_table import descriptor, mount_of, mounts
 
 
 def has_local_folder(pid: int, mounted_at: str) -> bool:
@@ -32,15 +32,10 @@ def has_other_folder(pid: int, mounted_at: str, path: str) -> bool:
     :param pid: a process of the container. :param mounted_at: its path for the folder.
     """
     try:
-        found = os.open('/proc/%d/root%s' % (pid, mounted_at), os.O_PATH | os.O_CLOEXEC)
+        with descriptor('/proc/%d/root%s' % (pid, mounted_at)) as found:
+            # A symbolic link in the path may have led elsewhere.
+            mount = (mount_of(found), mounted_at.rstrip('/'))
+            is_theirs = any((each.number, each.point) == mount for each in mounts(str(pid)))
+            return is_theirs and not os.path.samestat(os.fstat(found), os.stat(path))
     except OSError:
         return False
-    try:
-        # A symbolic link in the path may have led elsewhere.
-        mount = (mount_of(found), mounted_at.rstrip('/'))
-        is_theirs = any((each.number, each.point) == mount for each in mounts(str(pid)))
-        return is_theirs and not os.path.samestat(os.fstat(found), os.stat(path))
-    except OSError:
-        return False
-    finally:
-        os.close(found)

@@ -19,7 +19,7 @@ from .changes import changed_here_since
 from .creation import created_ns, restored_file
 from .deletion import delete
 from .folders import make_parents
-from .mount_table import is_in_memory
+from .mount_table import descriptor, is_in_memory
 from .moved_note import LONGEST
 from .source_digest import source_digest
 
@@ -113,11 +113,8 @@ class DataFiles:
         """Write the folders that contain these paths to their disks. Raises FilesError."""
         try:
             for path in filter(os.path.isdir, set(map(os.path.dirname, paths))):
-                folder = os.open(path, os.O_RDONLY)
-                try:
+                with descriptor(path, os.O_RDONLY) as folder:
                     os.fsync(folder)
-                finally:
-                    os.close(folder)
         except OSError as exc:
             raise FilesError('%s cannot be written to its disk: %s' % (path, exc)) from exc
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 import os
 import re
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import lru_cache
 
@@ -111,9 +113,16 @@ def is_mount_point(path: str) -> bool:
 
 
 def _mount_id(path: str) -> int:
-    file = os.open(path, os.O_PATH)
-    try:
+    with descriptor(path) as file:
         return mount_of(file)
+
+
+@contextmanager
+def descriptor(path: str, flags: int = os.O_PATH) -> Iterator[int]:
+    """A file or folder, by default opened without access to its content. Raises OSError."""
+    file = os.open(path, flags)
+    try:
+        yield file
     finally:
         os.close(file)
 

@@ -14,7 +14,7 @@ import struct
 import time
 
 from ...errors import FilesError
-from .mount_table import mount_of, mounts
+from .mount_table import descriptor, mount_of, mounts
 
 # Constants of linux/fanotify.h.
 _CLOEXEC, _NONBLOCK, _UNLIMITED_QUEUE = 0x1, 0x2, 0x10
@@ -55,24 +55,20 @@ class WriteWatch:
         if self._group < 0:
             return False
         try:
-            found = os.open('/proc/%d/root%s' % (pid, mounted_at), os.O_PATH | os.O_CLOEXEC)
-        except OSError:
-            return False
-        try:
-            mount = mount_of(found)
-            # A symbolic link in the path may have led out of the container.
-            is_theirs = any(each.number == mount for each in mounts(str(pid)))
-            if not is_theirs or not os.path.samestat(os.fstat(found), os.stat(path)):
+            with descriptor('/proc/%d/root%s' % (pid, mounted_at)) as found:
+                mount = mount_of(found)
+                # A symbolic link in the path may have led out of the container.
+                is_theirs = any(each.number == mount for each in mounts(str(pid)))
+                if not is_theirs or not os.path.samestat(os.fstat(found), os.stat(path)):
+                    return False
+                since_ns = time.clock_gettime_ns(_REALTIME_COARSE)
+                self._watched[mount] = (pid, mounted_at, owner, since_ns)
+                if self._mark(_ADD, found):
+                    return True
+                del self._watched[mount]
                 return False
-            self._watched[mount] = (pid, mounted_at, owner, time.clock_gettime_ns(_REALTIME_COARSE))
-            if self._mark(_ADD, found):
-                return True
-            del self._watched[mount]
-            return False
         except OSError:
             return False
-        finally:
-            os.close(found)
 
     def written(self) -> set[str]:
         """Owners of mounts to which their containers have written since the last call.
