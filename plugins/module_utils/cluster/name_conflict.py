@@ -15,7 +15,6 @@ from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 from ..engine.interface import Summary
-from ..errors import EngineError
 from ..model import WorkloadRow
 from ..names import LABEL_PROJECT, UP
 from ..workloads.data import VOLUME, Data, data_in
@@ -24,7 +23,7 @@ from ..workloads.mounts import mount_sources, working_dirs
 from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
-from .spec_store import kept
+from .spec_store import kept_if_any
 
 _FOLDER = 'com.docker.compose.project.working_dir'
 
@@ -68,10 +67,7 @@ class Rival:
 
 def rival_of(store: Any, key: bytes, row: Any) -> Rival:
     """The Rival that a WorkloadRow names, from its stored specification."""
-    try:
-        spec = kept(store, key, row.name, row.spec_hash) if row.spec_hash else None
-    except EngineError:
-        spec = None
+    spec = kept_if_any(store, key, row.name, row.spec_hash)
     if spec is None:
         return Rival()
     # The data of a volume with the option "bind" is a folder, but Docker lists the volume.

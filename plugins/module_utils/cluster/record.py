@@ -86,11 +86,10 @@ def chosen_labels(config: Mapping[str, Any]) -> dict[str, str]:
 
 def _spec(store: Store, key: bytes, name: str, digest: str) -> Spec | None:
     try:
-        found: Spec | None = kept_if_any(store, key, name, digest)
+        return kept_if_any(store, key, name, digest)
     except SealError:
         # Unknown, which outdates the copies. The forecast reports the error.
         return None
-    return found
 
 
 def _for_data(spec: Spec) -> list[object]:

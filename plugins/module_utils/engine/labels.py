@@ -136,7 +136,7 @@ def check_protection(labels):
 
 def _standby_s(labels):
     text = str(labels.get(LABEL_STANDBY, ''))
-    period_s = _USUAL_STANDBY_S if is_true(text) else 0 if unquoted(text).lower() in _FALSE else _seconds(labels, LABEL_STANDBY)
+    period_s = _USUAL_STANDBY_S if is_true(text) else 0 if is_false(text) else _seconds(labels, LABEL_STANDBY)
     if 0 < period_s < _LEAST_STANDBY_S:
         raise LabelError('Label %s=%s asks for too many copies' % (LABEL_STANDBY, labels[LABEL_STANDBY]), 'The shortest time is 10s.')
     return period_s
@@ -264,12 +264,10 @@ def is_false(value):
 
 def _truth(labels, name):
     text = str(labels.get(name, ''))
-    if is_true(text):
-        return True
-    if unquoted(text).lower() in _FALSE:
-        return False
-    raise LabelError('Label %s=%r is neither true nor false' % (name, labels[name]),
-                     'Recreate the container with %s=true.' % name)
+    if not is_true(text) and not is_false(text):
+        raise LabelError('Label %s=%r is neither true nor false' % (name, labels[name]),
+                         'Recreate the container with %s=true.' % name)
+    return is_true(text)
 
 
 def priority_of(labels):

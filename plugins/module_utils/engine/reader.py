@@ -11,9 +11,8 @@ import socket
 from urllib.parse import quote
 
 from ..errors import EngineError, EngineUnavailable, NoSuchContainer, NoSuchVolume
-from ..names import LABEL_HELPER
 from .containerd import Containerd
-from .interface import summary_of
+from .interface import Engine, summary_of, without_helpers
 
 _TIMEOUT_S = 60
 REMEDY = 'Run "systemctl status docker" and "journalctl -u docker" to find the cause.'
@@ -66,12 +65,9 @@ class EngineReader:
 
     def containers(self):
         """Summaries of all containers, running or not."""
-        listed = [summary_of(each) for each in self._get('/containers/json?all=1')]
-        return [each for each in listed if LABEL_HELPER not in each.labels]
+        return without_helpers(map(summary_of, self._get('/containers/json?all=1')))
 
-    def matching(self, key, value):
-        """Those ``containers`` whose label ``key`` has this value, or with this id if ``key`` is ''."""
-        return [each for each in self.containers() if (each.labels.get(key) if key else each.id) == value]
+    matching = Engine.matching
 
     def inspect(self, ref):
         """The engine's inspect of a container."""
