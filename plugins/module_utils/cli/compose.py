@@ -91,7 +91,7 @@ def _become(
     client: Client, arguments: Namespace, project: Project, place: dict[str, Any], lock: _Lock
 ) -> NoReturn:
     """Become Docker Compose for the project on a host. :param place: answer of compose.place."""
-    words, environment = split(arguments.words), _environment(_connect(client, place, lock))
+    words, environment = split(arguments.words), _connect(client, place, lock)
     contexts = images.contexts(Docker(words, project.folder, environment), project.config, words)
     if place['row'] is not None:
         _check_end(words, project, place, arguments.progress)
@@ -159,12 +159,6 @@ def _before_run(client: Client, arguments: Namespace, project: Project, host: st
     docker.rewind()
 
 
-def _environment(link: dict[str, str]) -> Mapping[str, str]:
-    """The environment for Compose. :param link: the result of ``_connect``."""
-    kept = {name: value for name, value in os.environ.items() if name not in _OTHER_ENGINE}
-    return {**kept, **link} if link else os.environ
-
-
 def run(words: list[str], environment: Mapping[str, str]) -> NoReturn:
     """Become Docker Compose."""
     try:
@@ -191,12 +185,10 @@ class _Lock:
     def take(self) -> None:
         """Take or extend it, if that is possible now."""
         self.is_wanted = True
-        try:
+        # A move, or a project that no host has. The caller looks.
+        with contextlib.suppress(LockRefused, UnknownWorkload):
             self._client.call('lock.take', name=self._name, by=self.by, reason=self._reason,
                               for_s=_LOCK_S, is_shared=True)
-        except (LockRefused, UnknownWorkload):
-            # A move, or a project that no host has. The caller looks.
-            return
 
     def renew(self) -> None:
         """Extend it for as long as this process lives."""
@@ -211,22 +203,19 @@ class _Lock:
     def release(self) -> None:
         """End it."""
         if self.is_wanted:
-            try:
+            # It ends by itself.
+            with contextlib.suppress(RingfleetError):
                 self._client.call('lock.release', name=self._name, by=self.by)
-            except RingfleetError:
-                # It ends by itself.
-                return
 
 
 def _ask(client: Client, words: Words, project: Project, host: str = '') -> dict[str, Any]:
-    place: dict[str, Any] = client.call(
+    return client.call(
         'compose.place',
         name=project.name,
         folder=project.folder,
         host=host,
         for_update=words.for_update,
     )
-    return place
 
 
 def _place(
@@ -311,11 +300,11 @@ def _report(
             say('%s: %s%s' % (text % host, ', '.join(paths[:_SHOWN]), more))
 
 
-def _connect(client: Client, place: dict[str, Any], lock: _Lock) -> dict[str, str]:
+def _connect(client: Client, place: dict[str, Any], lock: _Lock) -> Mapping[str, str]:
     """Start what has to last as long as Compose. Returns the environment for Compose."""
     row = HostRow.from_dict(place['row']) if place['row'] is not None else None
     if row is None and not lock.is_wanted:
-        return {}
+        return os.environ
     link, folder, is_root = None, '', not os.geteuid()
     if row is not None:
         key = '' if is_root else client.call('compose.key')
@@ -333,4 +322,5 @@ def _connect(client: Client, place: dict[str, Any], lock: _Lock) -> dict[str, st
             lock.release()
 
     in_background(work)
-    return {'DOCKER_HOST': 'unix://%s' % link.path} if link is not None else {}
+    kept = {name: value for name, value in os.environ.items() if name not in _OTHER_ENGINE}
+    return {**kept, 'DOCKER_HOST': 'unix://%s' % link.path} if link is not None else os.environ

@@ -151,11 +151,10 @@ def _begin(client: Client, ident: str, arguments: Namespace) -> _RunLease | None
         return lease
 
     try:
-        granted: _RunLease | None = _repeated(ask, _BEGIN_S)
+        return _repeated(ask, _BEGIN_S)
     except (StoreError, WatcherUnavailable) as exc:
         raise type(exc)('Job %s does not run on this host: %s' % (arguments.job, exc.message),
                         exc.remedy) from exc
-    return granted
 
 
 def _run(arguments: Namespace, ident: str, lease: _RunLease,

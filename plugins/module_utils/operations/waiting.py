@@ -121,9 +121,8 @@ class Waiting:
 
     def _answer(self, ident: str) -> Answer | RingfleetError | None:
         try:
-            answer: Answer | None = peers.answer(self._store, ident)
+            return peers.answer(self._store, ident)
         except StoreError:
             raise
         except RingfleetError as exc:
             return exc
-        return answer

@@ -76,9 +76,7 @@ def plan(client: Client, name: str, check: bool = False, say: Say = bool, exact:
         options['to'] = client.call('history.keep_copy', name=name)['point']
     _await_points(client, name, to, say,
                   bool(options.get('with_data') or not options.get('rollback')))
-    found: Answer = patient(client, _RECALL_S).call('history.plan', name=name, exact=exact,
-                                                    **options)
-    return found
+    return patient(client, _RECALL_S).call('history.plan', name=name, exact=exact, **options)
 
 
 def _await_points(client: Client, name: str, to: str, say: Say, with_data: bool) -> None:

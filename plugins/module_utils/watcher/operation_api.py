@@ -146,8 +146,7 @@ class OperationApi:
             self._members.row(about.host), called, **naming(about)))
 
     def _published(self, host: str) -> HostOperations:
-        found: HostOperations = value_at(self._store, KEY % host, HostOperations)
-        return found
+        return value_at(self._store, KEY % host, HostOperations)
 
     def _judged(self, found: Operation) -> Operation:
         """A host that has failed cannot correct its records."""

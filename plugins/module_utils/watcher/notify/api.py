@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...cluster.host_states import LEFT
 from ...cluster.membership import Membership
 from ...data.transfer.ssh import SshTransfer
 from ...lib.clock import Clock
@@ -47,8 +46,7 @@ class NotifyApi:
         return {'observer': self._host, 'sender': self._election.sender,
                 'urls': len(self._receivers.urls),
                 'failures': list(map(str, self._delivery.problems(journal, 60.0))),
-                'hosts': sorted({self._host, *(row.host for row in self._members.hosts()
-                                               if row.state != LEFT)}),
+                'hosts': sorted({self._host, *(row.host for row in self._members.others())}),
                 'open': sorted(each.text for each in journal.open_problems().values()),
                 'waiting': [each.title for _ident, each in journal.waiting()]}
 

@@ -47,7 +47,7 @@ from ..loop import Loop
 from . import host_problems
 from .devices import hosts_with_devices
 from .problems import examine
-from .workload_states import state_of, states_by_host
+from .workload_states import state_of
 
 # The method of the owner behind workload.uncopied.
 UNCOPIED = 'workload.changed_files'
@@ -138,8 +138,7 @@ class StatusApi:
     def _lease_of(self, row):
         """The state of a host's lease. The age of another host's lease counts from when this host saw its last renewal."""
         own = row.host == self._settings.host
-        seen = self._lease_watch.seen(row)
-        age = self._lease.age_s() if own else lease_rules.age_s(seen, self._clock.monotonic()) if seen and lease_rules.has_lease(row) else None
+        age = self._lease_watch.age_s(row) if own or lease_rules.has_lease(row) else None
         return {'held': lease_rules.has_lease(row) and not row.lease_expired, 'renewals': row.renewals, 'ttl_s': row.lease_ttl_s,
                 'expired': row.lease_expired, 'age_s': _rounded(age), 'fence_in_s': _rounded(self._lease.fence_in_s()) if own else None}
 
@@ -181,9 +180,10 @@ class StatusApi:
         rows = self._lookups.rows_of(name) if name else sorted(
             (row for row in self._store.scan(WorkloadRow)
              if selects('', row.name) and (row.owner or not is_replica(row.name) and row.name not in replicas)), key=lambda row: row.name)
-        view, has_image, reasons, backups = self._last_pass.view, {}, {}, self._detector.backups()
+        view, has_image, backups = self._last_pass.view, {}, self._detector.backups()
         owners = sorted({row.owner for row in rows})
         reports = self._scheduler.reports_of(owners)
+        reasons = {owner: self._lookups.all_reasons(owner, reports[owner].values()) for owner in owners}
 
         def read(owner):
             has_image[owner] = prefetch_protocol.prefetched_on(self._store, owner, backups.get(owner, ()))
@@ -191,15 +191,14 @@ class StatusApi:
         at_once(self._for_each, read, owners if prefetched else [])
         not_reporting = {host.host: self._detector.judgement(host).not_reporting for host in self._members.hosts()}
         found, refusals = [], self._refusals.all()
-        states = {**states_by_host(self._members, self._heartbeats), self._host: self._applications.shared_states()}
+        states = {owner: heartbeat.load.states for owner in owners if (heartbeat := self._heartbeats.heartbeat_of(owner))}
+        states[self._host] = self._applications.shared_states()
         missing = self._reconciler.missing()
         for row in rows:
             lock = lock_of(row, self._clock.wall())
             shown = replace(row, locked_by=lock.by, locked_for=lock.reason, locked_until=lock.until) if lock else released(row)
             data = {key: value for key, value in shown.to_dict().items() if key not in ('nonce', 'holders', 'deployer', 'good', 'watch')}
             status = view.statuses.get(row.name, '')
-            if row.owner not in reasons:
-                reasons[row.owner] = self._lookups.all_reasons(row.owner, reports[row.owner].values())
             # Only when one container is asked for, because Docker takes long to list changed files.
             files = self._lookups.changed_files(row) if name else None
             data.update(lock_s=lock.left_s if lock else 0, local_status=status, missing=row.name in view.missing,

@@ -21,9 +21,8 @@ def hosts_with_devices(
 
     :param reports: the last reports of its owner.
     """
-    begin = len(_REQUIRED)
     patterns = [
-        rule[begin:]
+        rule.removeprefix(_REQUIRED)
         for each in reports
         if each.name == name
         for rule in each.rules

@@ -57,8 +57,8 @@ class Logs:
         """As LogSessions.read, on any host. :raises EngineError: the host does not answer, or cannot do this."""
         if host == self._host:
             return self.sessions.read(name, session, positions, min(lines, MOST_LINES), began_ns)
-        row = next((each for each in self._members.hosts() if each.host == host and each.state in MEMBERS), None)
-        if row is None:
+        row = self._members.of(host)
+        if row is None or row.state not in MEMBERS:
             raise EngineError('Host %s is down' % host)
         return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns)
 

@@ -6,24 +6,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...cluster.detector.heartbeats import Heartbeats
 from ...cluster.load.condition import EXITED, MISSING, RESTARTING, UNKNOWN
-from ...cluster.membership import Membership
 from ...engine.health import UNHEALTHY
 from ...model import RUNNING
 
 MOVING = 'moving'
 # States of workloads that should run and do not.
 TROUBLED = (EXITED, MISSING, RESTARTING, UNHEALTHY, UNKNOWN)
-
-
-def states_by_host(members: Membership, heartbeats: Heartbeats) -> dict[str, dict[str, str]]:
-    """{host: {workload: its state}} of the workloads that do not just run, by the heartbeats.
-
-    Hosts of a version that does not report states have none.
-    """
-    found = {row.host: heartbeats.heartbeat_of(row.host) for row in members.hosts()}
-    return {host: each.load.states for host, each in found.items() if each is not None}
 
 
 def state_of(workload: dict[str, Any], states: dict[str, str]) -> str:
