@@ -31,7 +31,7 @@ _KEYS = {
     '--dst-type': rules.ADDRESS_TYPE}
 # A client that keeps to a rate limit passes it.
 _ALWAYS = re.compile(r'-m|--comment|--limit.*|--hashlimit-(?!above).*')
-# Rules about these refuse only odd packets. The strict reading looks at their values.
+# Rules about these refuse only odd packets. _matches looks at their values.
 _SANITY = ('--mss', '--length', '--ttl-eq', '--validmark')
 # The bytes of an ordinary first packet of TCP, and its maximum segment size.
 _ORDINARY = {'--length': range(52, 65), '--mss': range(1200, 1461)}
@@ -128,12 +128,12 @@ def _parse(text: str, sets: Mapping[str, str]) -> Firewall:
                 chains[name].extend(() if is_accepted else [_TO_DOCKER])
                 is_accepted = True
             elif not _OF_DOCKER.search(line):
-                chains.setdefault(name, []).extend(_strict_rules(table, words[2:], targets, sets))
+                chains.setdefault(name, []).extend(_rules(table, words[2:], targets, sets))
     return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 
-def _strict_rules(table: str, words: list[str], chains: set[str],
-                  sets: Mapping[str, str]) -> Iterator[Rule]:
+def _rules(table: str, words: list[str], chains: set[str],
+           sets: Mapping[str, str]) -> Iterator[Rule]:
     if _OF_THE_FLEET.search(' '.join(words)):
         return
     matches: list[Match] = []
@@ -141,7 +141,8 @@ def _strict_rules(table: str, words: list[str], chains: set[str],
     for number, (option, values, negated) in enumerate(options):
         if option in ('-j', '-g') and values:
             if values[0] in _ACTIONS or values[0] in chains:
-                yield _rule(table, matches, option, values[0])
+                action = _ACTIONS.get(values[0], rules.JUMP if option == '-j' else rules.GOTO)
+                yield Rule(tuple(matches), action, '%s %s' % (table, values[0]))
             elif values[0] in ('MARK', 'CONNMARK', 'HMARK'):
                 yield Rule(tuple(matches), rules.SET_MARK, repr(options[number:]))
             elif not _HARMLESS.fullmatch(values[0]):
@@ -151,11 +152,11 @@ def _strict_rules(table: str, words: list[str], chains: set[str],
         if option == '-m' and not has_options and values not in (['tcp'], ['udp'], ['rpfilter']):
             matches.append(Match(rules.UNKNOWN, tuple(values)))
         else:
-            matches.extend(_strict_matches(option, values, negated, sets))
+            matches.extend(_matches(option, values, negated, sets))
 
 
-def _strict_matches(option: str, values: list[str], negated: bool,
-                    sets: Mapping[str, str]) -> Iterator[Match]:
+def _matches(option: str, values: list[str], negated: bool,
+             sets: Mapping[str, str]) -> Iterator[Match]:
     text = ' '.join((option, *values))
     if option == '--mark':
         yield Match(rules.MARK, (text,), negated != (int(values[0].partition('/')[0], 0) == 0))
@@ -164,13 +165,17 @@ def _strict_matches(option: str, values: list[str], negated: bool,
     elif option == '--ttl-eq' or option in _ORDINARY and _is_ordinary(option, values[0], negated):
         # It tells some ordinary clients from others, such as near ones from far ones.
         yield Match(rules.UNKNOWN, (text,), negated)
-    elif not _REFINING.fullmatch(option):
-        is_rare = option in (*_SANITY, '--match-set') or _RARE.fullmatch(option) or (
-            option in ('--src-type', '--pkt-type') and 'unicast' not in text.lower())
-        for each in _matches(option, values, negated):
-            # A mask such as /255.0.255.0 is no network.
-            is_known = is_rare if each.key == rules.OTHER else not re.search(r'/\d+\.', text)
-            yield each if is_known else Match(rules.UNKNOWN, (text,), negated)
+    elif option == '--tcp-flags' and len(values) == 2:
+        is_first = values[1] == ('SYN' if 'SYN' in values[0] or values[0] == 'ALL' else 'NONE')
+        yield Match(rules.STATE, ('new',), negated == is_first)
+    # A mask such as /255.0.255.0 is no network.
+    elif option in _KEYS and values and not re.search(r'/\d+\.', text):
+        yield Match(_KEYS[option], _values(_KEYS[option], values[0]), negated)
+    elif option in (*_SANITY, '--match-set') or _RARE.fullmatch(option) or (
+            option in ('--src-type', '--pkt-type') and 'unicast' not in text.lower()):
+        yield Match(rules.OTHER, (text,), negated and option not in _SANITY)
+    elif not _REFINING.fullmatch(option) and not _ALWAYS.fullmatch(option):
+        yield Match(rules.UNKNOWN, (text,), negated)
 
 
 def _is_ordinary(option: str, sizes: str, negated: bool) -> bool:
@@ -193,21 +198,6 @@ def _in_set(values: list[str], listing: str, negated: bool) -> Match:
         return Match(key, tuple(elements), negated)
     return Match(rules.SOURCE if key == rules.SOURCE else rules.UNKNOWN, (rules.digest(text),),
                  negated)
-
-
-def _rule(table: str, matches: list[Match], option: str, target: str) -> Rule:
-    return Rule(tuple(matches), _ACTIONS.get(target, rules.JUMP if option == '-j' else rules.GOTO),
-                '%s %s' % (table, target))
-
-
-def _matches(option: str, values: list[str], negated: bool) -> Iterator[Match]:
-    if option == '--tcp-flags' and len(values) == 2:
-        is_first = values[1] == ('SYN' if 'SYN' in values[0] or values[0] == 'ALL' else 'NONE')
-        yield Match(rules.STATE, ('new',), negated == is_first)
-    elif option in _KEYS and values:
-        yield Match(_KEYS[option], _values(_KEYS[option], values[0]), negated)
-    elif not _ALWAYS.fullmatch(option):
-        yield Match(rules.OTHER, (' '.join((option, *values)),), negated and option not in _SANITY)
 
 
 def _options(words: list[str]) -> list[tuple[str, list[str], bool]]:
