@@ -118,10 +118,8 @@ class Replicas:
 
     def event(self, event: Any) -> None:
         """Note an event of the engine."""
-        found = self._applications.get(workload_of(event.name, event.labels))
-        if found is not None:
-            found.seen = None
-            self._hurry('replicas')
+        if (name := workload_of(event.name, event.labels)) in self._applications:
+            self._wake(name)
         elif LABEL_HELPER not in event.labels:
             self._patience.starting_until = -math.inf
 

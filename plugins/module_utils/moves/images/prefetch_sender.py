@@ -78,14 +78,12 @@ class PrefetchSender:
         images = self._workloads.images(self._workloads.inspect(instance))
         return [Image(name, each.id, each.digest, each.layers, each.size, each.architecture) for name, each in images.items()]
 
-    def _ref(self, image, answer):
-        """What to save. The stream contains the name only if no other image has it, here or on the backup."""
-        return saved_as(self._engine, image.name, image.to_dict(), answer.by == 'name')
-
     def _send(self, row, move, image, answer):
         self.sending = True
         try:
-            digest = self._transfer.send(row, answer.turn, self._engine.save(self._ref(image, answer)))
+            # The stream contains the name only if no other image has it, here or on the backup.
+            ref = saved_as(self._engine, image.name, image.to_dict(), answer.by == 'name')
+            digest = self._transfer.send(row, answer.turn, self._engine.save(ref))
         except EngineUnavailable:
             # Not the fault of this image: do not report it as failed, the next pass tries again.
             raise

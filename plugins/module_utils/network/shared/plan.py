@@ -12,7 +12,7 @@ on that network, on any host: a name never leads to another application than bef
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Container, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...from_dict import FromDict
@@ -76,7 +76,7 @@ def numbered(found: Iterable[Endpoint], before: Book, most: int) -> tuple[list[E
                 (last + step) % most + 1 for step in range(most)) if candidate not in used)
             number = last
             used.add(number)
-        made.append(Endpoint(**{**vars(each), 'number': number}))
+        made.append(replace(each, number=number))
     return made, last
 
 
@@ -93,6 +93,15 @@ def _applications(book: Book) -> set[str]:
     return {each.application for each in book.endpoints}
 
 
+def _by_handle(endpoints: Iterable[Endpoint]) -> dict[tuple[str, str], set[str]]:
+    """{(network, name or fixed address): the applications that have it}."""
+    found: dict[tuple[str, str], set[str]] = {}
+    for each in endpoints:
+        for name in each.handles:
+            found.setdefault((each.network, name), set()).add(each.application)
+    return found
+
+
 def _holders(host: str, books: Mapping[str, Book]) -> dict[tuple[str, str], str]:
     """{(network, name or fixed address): the application to which it leads on a host}, without
     ambiguous ones.
@@ -100,22 +109,12 @@ def _holders(host: str, books: Mapping[str, Book]) -> dict[tuple[str, str], str]
     Containers of the host itself come first, then those that were there before they moved away,
     then those that its applications have left behind.
     """
-    found: dict[tuple[str, str], set[str]] = {}
-    local: dict[tuple[str, str], set[str]] = {}
-    for other, book in books.items():
-        for each in book.endpoints:
-            for name in each.handles:
-                found.setdefault((each.network, name), set()).add(each.application)
-                if other == host:
-                    local.setdefault((each.network, name), set()).add(each.application)
-    guests = {network: set(names) for network, names in books[host].guests.items()}
-    behind: dict[tuple[str, str], set[str]] = {}
-    for _other, each in _reached(host, _applications(books[host]), books):
-        for name in each.handles:
-            behind.setdefault((each.network, name), set()).add(each.application)
+    found = _by_handle(each for book in books.values() for each in book.endpoints)
+    local = _by_handle(books[host].endpoints)
+    behind = _by_handle(each for _other, each in _reached(host, _applications(books[host]), books))
     result = {}
     for key, applications in found.items():
-        former = applications & guests.get(key[0], set())
+        former = applications.intersection(books[host].guests.get(key[0], ()))
         known = local.get(key) or former or behind.get(key) or applications
         if len(known) == 1:
             (result[key],) = known

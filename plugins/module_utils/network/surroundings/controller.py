@@ -248,8 +248,6 @@ class Surroundings:
         known = self._known() if is_fresh or is_rehearsal else self._read()
         found = [each for other, its in known.items() for each in its if other == name or (
             is_replica(other) and application_of(other) == name and self._is_current(other))]
-        if not found:
-            return []
         return list(dict.fromkeys(self._conflicts(found)))
 
     def _conflicts(self, found: list[Dependency]) -> Iterator[str]:

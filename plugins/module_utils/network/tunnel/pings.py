@@ -48,7 +48,9 @@ class Pings:
         :param sources: addresses of this host. :param size: of the whole packets, in bytes.
         :param targets: {address: the mark that leads there through the tunnel}.
         """
-        self._close()
+        for each in self._sockets.values():
+            each.close()
+        self._sockets = {}
         self._round += 1
         for source in sources:
             version = ip_address(source).version
@@ -89,11 +91,6 @@ class Pings:
     def _ident(self) -> int:
         """Another one in each round. The other host always accepts pings of an open connection."""
         return (self._first + self._round) & 0xffff
-
-    def _close(self) -> None:
-        for each in self._sockets.values():
-            each.close()
-        self._sockets = {}
 
 
 def _socket(source: str) -> socket.socket:

@@ -128,7 +128,10 @@ class _Table:
             except _SURPRISES:
                 found = rules.unknown_verdict((), self._identity(self._text))
             chains.setdefault(table + each['chain'], []).extend(found)
-        return _firewall(self._listing, chains)
+        hooks = (Hook(_stage(each), _name(each),
+                      rules.DROP if each.get('policy') == 'drop' else rules.ACCEPT)
+                 for each in _all(self._listing, 'chain') if _stage(each))
+        return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
     def _identity(self, part: object) -> str:
         """A text that differs if a part of a rule differs, or anything that it refers to."""
@@ -233,13 +236,6 @@ def _first_packet(left: Item, operator: str, values: list[Any]) -> Match | None:
     if holds is None or re.search('[1-9]', json.dumps([left, values])):
         return None
     return Match(rules.STATE, ('new',), not holds)
-
-
-def _firewall(listing: list[Item], chains: Mapping[str, list[Rule]]) -> Firewall:
-    hooks = (Hook(_stage(each), _name(each),
-                  rules.DROP if each.get('policy') == 'drop' else rules.ACCEPT)
-             for each in _all(listing, 'chain') if _stage(each))
-    return Firewall(tuple(hooks), {name: tuple(each) for name, each in chains.items()})
 
 
 def _all(listing: Iterable[Item], kind: str) -> Iterator[Item]:
