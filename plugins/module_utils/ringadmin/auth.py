@@ -9,8 +9,7 @@ import time
 from dataclasses import replace
 
 from .session import ADMIN, DEFAULT, READER, Refused, UnknownUser, Unreachable, connect
-
-POLL_S = 0.5
+from .status import POLL_S
 
 
 def ensure(config):

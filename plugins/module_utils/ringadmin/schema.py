@@ -13,8 +13,6 @@ from ..version import PROTOCOL
 from .config import RingAdminError
 from .session import ADMIN, READER, agree_once, conditional, connect
 
-# The reader sees only the fleet's tables. Secrets in them are encrypted.
-READER_GRANTS = (f'GRANT SELECT ON KEYSPACE ringfleet TO {READER}',)
 COLUMNS = "SELECT table_name, column_name, kind, position, type FROM system_schema.columns WHERE keyspace_name = 'ringfleet'"
 GRACES = "SELECT table_name, gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = 'ringfleet'"
 
@@ -25,7 +23,7 @@ def ensure(config):
     Tables of a newer version are refused, so that an older program cannot take over the fleet. Nothing is dropped and no column's type is changed.
     """
     with connect(config, ADMIN, config.admin_password) as session:
-        roles, grants = ((READER,), READER_GRANTS) if config.reader_password else ((), ())
+        roles = (READER,) if config.reader_password else ()
         before = _snapshot(session, roles)
         known = number(session) if any(column[0] == 'fleet' for column in before[0]) else (0, None)
         check(known[0])
@@ -39,8 +37,9 @@ def ensure(config):
             with agree_once(session):
                 for statement in graces:
                     session.execute(statement)
-        for statement in grants:
-            session.execute(statement)
+        for role in roles:
+            # The reader sees only the fleet's tables. Secrets in them are encrypted.
+            session.execute(f'GRANT SELECT ON KEYSPACE ringfleet TO {role}')
         set_here = not known[0] and set_number(session, known)
         after = _snapshot(session, roles)
     return {'changed': before != after or set_here or bool(graces), 'protocol': known[0] or PROTOCOL}

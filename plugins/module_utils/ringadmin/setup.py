@@ -12,9 +12,8 @@ from dataclasses import replace
 from . import auth, replication, schema
 from .config import RingAdminError
 from .session import ADMIN, DEFAULT, TRANSIENT, Refused, Unreachable, ask_each, connect
-from .status import POLL_S, normal
+from .status import OWN, POLL_S, normal
 
-OWN = 'SELECT host_id FROM system.local'
 LOCK = '/run/lock/ringfleet-create'
 
 
@@ -27,15 +26,11 @@ def create(config):
     with open(LOCK, 'w', encoding='utf-8') as stream:
         # Wait for another run of the playbook that creates the same ring.
         fcntl.flock(stream, fcntl.LOCK_EX)
-        return _create(config, nodes)
-
-
-def _create(config, nodes):
-    deadline = time.monotonic() + config.timeout
-    continued = _try_until(deadline, config, lambda: _create_administrator(config, nodes))
-    host_ids = ask_each(lambda address: _try_until(deadline, config, lambda: _host_id(config, address, nodes)), nodes)
-    answer = update(config)
-    ask_each(lambda address: auth.forget_default(replace(config, address=address)), nodes)
+        deadline = time.monotonic() + config.timeout
+        continued = _try_until(deadline, config, lambda: _create_administrator(config, nodes))
+        host_ids = ask_each(lambda address: _try_until(deadline, config, lambda: _host_id(config, address, nodes)), nodes)
+        answer = update(config)
+        ask_each(lambda address: auth.forget_default(replace(config, address=address)), nodes)
     # A node that first started after the administrator was created may lack rows that the others have.
     return dict(answer, changed=True, host_ids=dict(zip(nodes, host_ids)), repair=answer['repair'] or continued)
 
