@@ -10,6 +10,7 @@ import os
 import pwd
 import shutil
 import tempfile
+from pathlib import Path
 
 from .host import has_access, run, set_access
 
@@ -55,8 +56,7 @@ def ensure_link(host, wanted):
 def point(path, target):
     """Let a symbolic link point to a target, without a moment in which the link is missing."""
     partial = path + '.new'
-    if os.path.lexists(partial):
-        os.unlink(partial)
+    Path(partial).unlink(missing_ok=True)
     os.symlink(target, partial)
     os.replace(partial, path)
 
@@ -81,8 +81,7 @@ def ensure_file(host, wanted):
 
 def _read(path):
     try:
-        with open(path, encoding='utf-8', errors='surrogateescape', newline='') as stream:
-            return stream.read()
+        return Path(path).read_bytes().decode('utf-8', 'surrogateescape')
     except FileNotFoundError:
         return None
 
@@ -101,8 +100,7 @@ def _write(path, content, access, validate):
             run(*[partial if word == '%s' else word for word in validate])
         os.replace(partial, path)
     finally:
-        if os.path.exists(partial):
-            os.unlink(partial)
+        Path(partial).unlink(missing_ok=True)
 
 
 def ensure_absent(host, path):

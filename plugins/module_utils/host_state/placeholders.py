@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+from pathlib import Path
 from typing import Any
 
 from .host import HostError, run
@@ -57,8 +58,7 @@ def _remove_volume(name: str) -> None:
 
 def _files() -> list[str]:
     try:
-        with open(RECORD, encoding='utf-8') as stream:
-            known = json.load(stream)
+        known = json.loads(Path(RECORD).read_text('utf-8'))
     except FileNotFoundError:
         return []
     paths = sorted({path for each in known.values() for path in each['paths']})
@@ -68,6 +68,5 @@ def _files() -> list[str]:
 def _is_note(path: str) -> bool:
     if not os.path.isfile(path) or os.path.getsize(path) > LONGEST:
         return False
-    with open(path, encoding='utf-8', errors='replace') as stream:
-        lines = stream.read().splitlines()
+    lines = Path(path).read_text('utf-8', 'replace').splitlines()
     return len(lines) == 2 and lines[1] == NOTE

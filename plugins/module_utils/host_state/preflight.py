@@ -51,7 +51,8 @@ def gather(wanted, root='/', watcher=None):
         return os.path.join(root, *parts)
 
     data, node = path('var/lib/ringfleet/node'), wanted['node']
-    running, settings = _runs(NODE_UNIT), _json(path('etc/ringfleet/watcher.json'))
+    running = (_output('systemctl', 'show', '-p', 'MainPID', '--value', NODE_UNIT) or '0') != '0'
+    settings, rackdc = _json(path('etc/ringfleet/watcher.json')), _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))
     program = ''.join(map(_read, glob.glob(path('opt/ringfleet/venv/lib/python*/site-packages/ringfleet/version.py'))))
     becomes_witness = wanted['witness'] and settings and settings.get('docker_url') != ''
     return {
@@ -84,7 +85,8 @@ def gather(wanted, root='/', watcher=None):
         'node_running': running,
         'ring': node.get('ring'),
         'seeds': node.get('seeds', []),
-        'place': _place(node, _read(path('etc/ringfleet/node/cassandra-rackdc.properties'))),
+        # What cannot be changed after a ring node has joined, None if unknown.
+        'place': {'datacenter': _text(r'^dc=(.*)$', rackdc), 'rack': _text(r'^rack=(.*)$', rackdc), 'tokens': node.get('tokens')},
         'authority': _read(path('etc/ringfleet/tls/ca.pem')),
         'generation': _json(path('etc/ringfleet/secret.json')).get('generation', 0),
         'version': _numbers(_VERSION, program),
@@ -308,21 +310,12 @@ def _free_disk_mb(path):
     return shutil.disk_usage(path).free // 2**20
 
 
-def _runs(unit):
-    return (_output('systemctl', 'show', '-p', 'MainPID', '--value', unit) or '0') != '0'
-
-
 def _json(path):
     """The content of a file of the watcher. {} if it is missing or damaged, because the playbook then writes it again."""
     try:
         return json.loads(_read(path))
     except ValueError:
         return {}
-
-
-def _place(node, rackdc):
-    """What cannot be changed after a ring node has joined, None if unknown."""
-    return {'datacenter': _text(r'^dc=(.*)$', rackdc), 'rack': _text(r'^rack=(.*)$', rackdc), 'tokens': node.get('tokens')}
 
 
 def _connect(address, port):

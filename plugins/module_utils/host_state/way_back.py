@@ -19,6 +19,7 @@ import signal
 import subprocess
 import time
 from collections.abc import Collection, Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from ..errors import RingfleetError, WatcherUnavailable
@@ -43,7 +44,7 @@ def switching(wanted: Mapping[str, Any]) -> Iterator[None]:
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     _keep(wanted)
     failing = _status().get('failures', {})
-    _unmark()
+    Path(FOLDER, _CAME_UP).unlink(missing_ok=True)
     try:
         yield
         _wait_for_watcher(failing)
@@ -107,19 +108,13 @@ def _is_open(kept: Mapping[str, Any]) -> bool:
 
 def _read(path: str) -> dict[str, Any]:
     try:
-        with open(path, encoding='utf-8') as stream:
-            return dict(json.load(stream))
+        return dict(json.loads(Path(path).read_text('utf-8')))
     except FileNotFoundError:
         return {}
 
 
-def _unmark() -> None:
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(os.path.join(FOLDER, _CAME_UP))
-
-
 def _go_back() -> None:
-    _unmark()
+    Path(FOLDER, _CAME_UP).unlink(missing_ok=True)
     kept = _read(os.path.join(FOLDER, _KEPT))
     copies = {path: os.path.join(FOLDER, str(number)) for number, path in enumerate(kept['paths'])}
     old = [name for name in kept['units'] if os.path.exists(copies[_unit_file(name)])]
@@ -129,8 +124,7 @@ def _go_back() -> None:
         point(link, target)
     for path, copy in copies.items():
         if not os.path.exists(copy):
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(path)
+            Path(path).unlink(missing_ok=True)
         elif not os.path.exists(path) or not filecmp.cmp(copy, path, shallow=False):
             shutil.copy2(copy, path + '.new')
             _sync(path + '.new')
@@ -176,8 +170,7 @@ def _unit_file(name: str) -> str:
 
 
 def _write(path: str, text: str) -> None:
-    with open(path, 'w', encoding='utf-8') as stream:
-        stream.write(text)
+    Path(path).write_text(text, 'utf-8')
     folder = os.path.dirname(path)
     _sync(folder, *(os.path.join(folder, name) for name in os.listdir(folder)))
 
