@@ -15,8 +15,6 @@ from ansible.plugins.action import ActionBase
 class ActionModule(ActionBase):
     """Runs the module between two looks at the controller's clock, which bound the difference on both sides."""
 
-    _supports_check_mode = True
-
     def run(self, tmp=None, task_vars=None):
         """Called by Ansible."""
         result = super().run(tmp, task_vars)

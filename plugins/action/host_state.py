@@ -17,8 +17,6 @@ from ansible_collections.ringfleet.core.plugins.plugin_utils.archives import cac
 class ActionModule(ActionBase):
     """Runs the module. If it reports missing archives, copies them to the host and runs the module again."""
 
-    _supports_check_mode = True
-
     def run(self, tmp=None, task_vars=None):
         """Called by Ansible."""
         result = super().run(tmp, task_vars)

@@ -153,16 +153,13 @@ def _wheels(python: Python, packages: list[str], cache: pathlib.Path, wheels: st
     recipe = hashlib.sha256(repr((python.series, python.architecture, packages)).encode()).hexdigest()[:12]
     folder = cache / f"wheels-{recipe}"
     if not folder.exists():
-        work = tempfile.mkdtemp(dir=cache)
-        try:
+        with tempfile.TemporaryDirectory(dir=cache, ignore_cleanup_errors=True) as work:
             if wheels and "://" not in wheels:
                 for wheel in _fitting_wheels(python, packages, pathlib.Path(wheels).expanduser()):
                     shutil.copyfile(wheel, os.path.join(work, wheel.name))
             else:
                 _download(python, packages, wheels, work)
             os.rename(work, folder)
-        finally:
-            shutil.rmtree(work, ignore_errors=True)
     return folder
 
 

@@ -38,7 +38,7 @@ def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:
     missing = sorted(name for name, option in spec.items() if option.get("required") and given.get(name) in (None, ""))
     found += [f"{name} is not set: {spec[name]['description']}" for name in missing]
     if not found:
-        found += ArgumentSpecValidator(_plain(spec)).validate(known).error_messages
+        found += ArgumentSpecValidator(spec).validate(known).error_messages
     if isinstance(given.get(SECRET), str) and SECRET not in missing:
         try:
             check_secret(given[SECRET])
@@ -69,8 +69,3 @@ def _fits(value: typing.Any, kind: str) -> bool:
 def _kind(value: typing.Any) -> str:
     names = {bool: "bool", int: "int", float: "float", str: "str", dict: "dict", list: "list"}
     return next((name for kind, name in names.items() if isinstance(value, kind)), type(value).__name__)
-
-
-def _plain(spec: dict[str, dict]) -> dict[str, dict]:
-    """The spec without descriptions, which Ansible's validator does not accept."""
-    return {name: {key: value for key, value in option.items() if key != "description"} for name, option in spec.items()}
