@@ -139,3 +139,13 @@ def test_another_service_may_be_deployed_between_the_migration_and_its_version()
     shop.engine.start(shop._create(DB, "db", "db:2", labels, Binds=["shop_db:/var/lib/db"]))
     shop.fleet.run(170)
     assert roll_back(shop, "web:2")[0] == BEFORE
+
+
+def test_a_restart_of_the_watcher_ends_the_copy_before_a_run() -> None:
+    shop = new_shop("15m")
+    begun = shop.fleet["h2"].call("compose.before_run", host="h1", name="shop")
+    shop.host.watcher.operations.run()
+    assert shop.host.watcher.operations.get(begun["id"]).is_open
+    shop.host.boot()
+    shop.fleet.run(30)
+    assert "the watcher of h1 was restarted" in shop.host.watcher.operations.get(begun["id"]).message

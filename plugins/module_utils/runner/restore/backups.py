@@ -22,7 +22,7 @@ from ...lib.clock import Clock
 from ...lib.texts import age, listed
 from ...lib.workers import Hurry
 from ...model import WorkloadRow
-from ...operations.runner import OperationRunner, State
+from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.history import no_point, whereabouts
 from ...rpc.operation_record import BACKUP, Operation
@@ -121,6 +121,9 @@ class Backups:
         return asked
 
     def _resume(self, operation: Operation, state: State) -> Steps[Ending]:
+        if not state:
+            # The copy before a "compose run", whose command has stopped waiting.
+            raise interrupted(operation, 'Run it again.')
         name, asked, after = operation.subject, state['asked'], state['after']
         until = self._clock.monotonic() + _PATIENCE_S
         while self._last_pass.last_run_at is None and self._clock.monotonic() < until:
