@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import threading
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.wal.disk import Disk
@@ -40,6 +41,32 @@ def test_links_and_pipes_are_not_read(tmp_path):
     assert not disk.names(str(volume), 'folder') and disk.link(str(volume), 'folder') == str(tmp_path)
     # The source of a mount may be a link.
     assert disk.read(str(volume / 'folder'), 'outside', 0, 9) == b'text'
+
+
+def test_only_a_write_ends_a_wait(tmp_path):
+    disk = Disk()
+    disk.write(str(tmp_path / 'wal/segment'), 0, b'x')
+    writes = disk.watch([(str(tmp_path), 'wal')])
+    disk.write(str(tmp_path / 'wal/segment'), 0, b'before the wait')
+    writes.wait(30)
+    waiting = threading.Thread(target=writes.wait, args=(3600,), daemon=True)
+    waiting.start()
+    disk.read(str(tmp_path), 'wal/segment', 0, 9)
+    disk.write(str(tmp_path / 'other'), 0, b'x')
+    waiting.join(0.2)
+    assert waiting.is_alive()
+    disk.write(str(tmp_path / 'wal/segment'), 0, b'y')
+    waiting.join(60)
+    assert not waiting.is_alive()
+    writes.close()
+
+
+@pytest.mark.parametrize('path', ['missing', 'link'])
+def test_a_missing_folder_or_a_link_is_not_watched(tmp_path, path):
+    (tmp_path / 'link').symlink_to(tmp_path)
+    writes = Disk().watch([(str(tmp_path), ''), (str(tmp_path), path)])
+    assert not writes.is_watching
+    writes.close()
 
 
 def test_written_files_are_private_and_a_failure_names_its_file(tmp_path):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import posixpath
+from types import SimpleNamespace
 
 
 class FakeDisk:
@@ -13,6 +14,10 @@ class FakeDisk:
 
     def __init__(self, files):
         self._files = files
+
+    def watch(self, _folders):
+        """As on a host that has no inotify left. A simulated thread cannot wait in the kernel."""
+        return SimpleNamespace(is_watching=False, wait=lambda _limit_s: None, close=lambda: None)
 
     def read(self, root, path, offset, size):
         return self._files.read_text(posixpath.join(root, path))[offset:offset + size].encode('latin-1')

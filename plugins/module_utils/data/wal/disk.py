@@ -8,9 +8,10 @@ from __future__ import annotations
 import contextlib
 import os
 import stat
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ...errors import FilesError
+from .writes import Writes
 
 
 class Disk:
@@ -50,6 +51,11 @@ class Disk:
         """Wall-clock nanoseconds of the last write; 0 if the file is missing."""
         with _found(root, path) as file:
             return 0 if file is None else os.fstat(file).st_mtime_ns
+
+    def watch(self, folders: Iterable[tuple[str, str]]) -> Writes:
+        """The Writes in folders, each given as (root, path). The caller closes them."""
+        with contextlib.ExitStack() as opened:
+            return Writes([opened.enter_context(_found(*each)) for each in folders])
 
     def write(self, path: str, offset: int, data: bytes) -> None:
         """Creates the file and its folders, for root alone."""

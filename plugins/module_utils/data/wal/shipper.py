@@ -5,20 +5,25 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from ...errors import RingfleetError
+from ...errors import FilesError, RingfleetError
 from ...lib.clock import Clock
 from ..transfer.channel import Channel
 from . import tail
 from .database import Database, Folder, run_in
 from .layout import PAGE
 from .stored import Note
+from .writes import Writes
 
-# How often the log is read, how often an idle one is confirmed, and the pause after a failure.
+# The longest time between two reads of a log that is written or cannot be watched, how often an
+# idle one is confirmed, and the pause after a failure.
 PERIOD_S, _IDLE_MS, _AGAIN_S = 0.1, 400, 2.0
+# A busy database writes all the time. So each round is followed by a rest this many times as long.
+_REST = 4
 # The log of a server that has shut down is read for this long. Later, it may be other data.
 _AFTER_SHUTDOWN_S = 2.0
 _SENT = 8
@@ -69,22 +74,53 @@ class Shipper:
         self.host = host
         self.channel = channel
         self._clock = clock
+        self._watched: list[Database] = []
+        self._writes: Writes | None = None
+        self._has_more = False
+
+    def close(self) -> None:
+        """End the connection and the watch."""
+        self.channel.close()
+        self._watch([])
 
     def run(self, sources: Sequence[Source]) -> float:
-        """Ship one chunk of each source. Returns the seconds until the next call."""
-        began, has_more = self._clock.monotonic(), False
-        for source in sources:
-            progress = source.progress.setdefault(self.host, Progress(read_at=source.found_at))
-            if source.flaw or began < progress.due:
-                continue
+        """Wait for a write, and ship one chunk of each source. Returns the seconds until the next
+        call."""
+        due = list(self._due(sources))
+        if (databases := [source.database for source, _progress in due]) != self._watched:
+            # It reports only later writes, so the read follows at once.
+            self._watch(databases)
+        elif self._writes and not self._has_more:
+            idle_ms = self._clock.wall() - min(progress.complete_at for _source, progress in due)
+            self._writes.wait((_IDLE_MS - max(0, idle_ms)) / 1000)
+        began, self._has_more = self._clock.monotonic(), False
+        for source, progress in self._due(sources):
             try:
-                has_more |= self._ship(source, progress)
+                self._has_more |= self._ship(source, progress)
             except tail.Diverged as exc:
                 source.flaw = str(exc)
             except RingfleetError as exc:
                 progress.error, progress.note = str(exc), None
                 progress.due = self._clock.monotonic() + _AGAIN_S
-        return 0.0 if has_more else max(0.0, began + PERIOD_S - self._clock.monotonic())
+        took_s = self._clock.monotonic() - began
+        rest_s = _REST * took_s if self._writes and self._writes.is_watching else PERIOD_S
+        return 0.0 if self._has_more else max(0.0, min(rest_s, PERIOD_S - took_s))
+
+    def _due(self, sources: Sequence[Source]) -> Iterator[tuple[Source, Progress]]:
+        for source in sources:
+            progress = source.progress.setdefault(self.host, Progress(read_at=source.found_at))
+            if not source.flaw and self._clock.monotonic() >= progress.due:
+                yield source, progress
+
+    def _watch(self, databases: list[Database]) -> None:
+        if self._writes:
+            self._writes.close()
+        self._watched, self._writes = databases, None
+        if databases:
+            # The read reports that, and the other logs must go on.
+            with contextlib.suppress(FilesError):
+                self._writes = databases[0].wal.disk.watch(
+                    (each.wal.root, each.wal.path) for each in databases)
 
     def _ship(self, source: Source, progress: Progress) -> bool:
         """Returns whether there is more."""

@@ -95,7 +95,7 @@ class Streamer:
         route = row and sources and (row.host, row.address, row.ssh_port, row.ssh_host_key,
                                      self._transfer.generation)
         if lane in self._shippers and self._shippers[lane][0] != route:
-            self._shippers.pop(lane)[1].channel.close()
+            self._shippers.pop(lane)[1].close()
         if row is None or not sources or self._is_ending:
             return _UNUSED_S
         if lane not in self._shippers:

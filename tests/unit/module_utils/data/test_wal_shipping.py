@@ -76,6 +76,30 @@ def test_after_a_shutdown_only_the_log_of_the_same_run_is_shipped(starts_again, 
     assert pair.ship() == shipped
 
 
+def test_a_watched_log_is_read_when_it_is_written_and_confirmed_when_it_is_idle():
+    pair, calls = Pair(), []
+
+    def wait(limit_s):
+        calls.append(limit_s)
+        pair.server.commit(f'row {len(calls)}')
+
+    pair.disk.watch = lambda _folders: SimpleNamespace(is_watching=True, wait=wait, close=lambda: calls.append('closed'))
+    shipper = Shipper('h2', pair, pair.clock)
+    pair.server.commit('before the watch')
+    assert (shipper.run([pair.source]), calls) == (0, [])
+    pair.time.pass_(0.25)
+    assert (shipper.run([pair.source]), calls) == (0, [pytest.approx(0.15)])
+    assert rows_in(pair.host_files, pair.host_files.children(pair.stored.root + '/db')[0]) == ['before the watch', 'row 1']
+    pair.source.flaw = 'diverged'
+    assert (shipper.run([pair.source]), calls[1:]) == (0.1, ['closed'])
+
+
+def test_a_log_that_cannot_be_watched_is_read_ten_times_a_second():
+    pair = Pair()
+    shipper = Shipper('h2', pair, pair.clock)
+    assert [shipper.run([pair.source]) for _round in range(2)] == [0.1, 0.1]
+
+
 def test_a_page_that_is_read_while_it_is_written_is_not_final():
     pair = Pair()
     pair.server.commit(*ROWS[:6])
