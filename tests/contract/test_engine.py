@@ -13,7 +13,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker impor
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.health import failed_start
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.images import identity_of, is_here
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.image_archive import image_archive, member
-from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import copied_in
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import copied_in, may_have_copied_in
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.reader import EngineReader
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, NoSuchContainer, NoSuchImage, NoSuchVolume
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_MOVE, LABEL_PROJECT, leftover_name
@@ -265,6 +265,7 @@ def test_a_copied_file_is_reported_as_a_change_with_a_time_in_whole_seconds(benc
     [change] = bench.engine.changes(ident)
     assert (change.path, change.kind, change.modified_ns % 10 ** 9) == ('/www/secret', 'added', 0)
     assert copied_in(inspected, [change]) == ['/www/secret']
+    assert may_have_copied_in(inspected)
 
 
 def test_files_are_read_from_one_container_and_written_to_another(bench):

@@ -82,5 +82,32 @@ def copied_in(inspected, changes):
     """
     if LABEL_PROJECT not in labels_of(inspected):
         return []
+    is_copied = _copy_test(inspected)
+    return sorted(each.path for each in changes if is_copied(each.modified_ns))
+
+
+def may_have_copied_in(inspected):
+    """False if ``copied_in`` would certainly find nothing. It reads only the writable layer.
+
+    "docker diff" reads the whole image, which takes seconds. Meanwhile Docker answers no other request about that container.
+    """
+    if LABEL_PROJECT not in labels_of(inspected):
+        return False
+    folders, is_copied = [folder_of(inspected)], _copy_test(inspected)
+    try:
+        while folders:
+            with os.scandir(folders.pop()) as entries:
+                for each in entries:
+                    if each.is_dir(follow_symlinks=False):
+                        folders.append(each.path)
+                    elif is_copied(each.stat(follow_symlinks=False).st_mtime_ns):
+                        return True
+    except OSError:
+        # The layer is no folder of this host, or has just changed. Docker knows.
+        return True
+    return False
+
+
+def _copy_test(inspected):
     created_ns = ns_of(inspected['Created']) // _SECOND * _SECOND
-    return sorted(each.path for each in changes if each.modified_ns >= created_ns and each.modified_ns % _SECOND == 0)
+    return lambda modified_ns: modified_ns >= created_ns and modified_ns % _SECOND == 0

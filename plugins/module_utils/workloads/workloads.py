@@ -13,12 +13,12 @@ import contextlib
 import threading
 
 from ..engine.compose_label import manifest_digest, uses_manifest
-from ..engine.create_request import differences, labels_of, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
+from ..engine.create_request import differences, name_of, request_of, shared_with, unsupported_options, with_ids, with_image
 from ..engine.devices.names import in_words
 from ..engine.devices.shared import missing, needed
 from ..engine.images import for_creation, full_name, identity_of, is_free, names_no_version, users_of
 from ..engine.interface import architecture_of
-from ..engine.layer import copied_in, paths_of
+from ..engine.layer import copied_in, may_have_copied_in, paths_of
 from ..engine.used_images import UsedImages
 from ..errors import EngineError, NoSuchContainer
 from ..lib.files.record import NameRecord
@@ -206,7 +206,7 @@ class Workloads:
 
     def _copied_in(self, inspected):
         """An archive of the files that Compose copied into a container, or ''. A failover needs them."""
-        paths = copied_in(inspected, self._engine.changes(inspected['Id'])) if LABEL_PROJECT in labels_of(inspected) else ()
+        paths = copied_in(inspected, self._engine.changes(inspected['Id'])) if may_have_copied_in(inspected) else ()
         return base64.b64encode(self._engine.read_files(inspected['Id'], paths)).decode('ascii') if paths else ''
 
     def files_changed_since(self, paths, at_ns):

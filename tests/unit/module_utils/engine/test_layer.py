@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs, urlsplit
@@ -13,7 +14,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change
-from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import ns_of, own_changes, paths_of, copied_in
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import ns_of, own_changes, paths_of, copied_in, may_have_copied_in
 
 COMPOSE = {'com.docker.compose.project': 'shop'}
 INSPECTED = {'Id': 'abc', 'Created': '2026-01-01T00:00:10.9Z', 'Config': {'Labels': COMPOSE}, 'HostConfig': {'Tmpfs': {'/run/cache': ''}},
@@ -38,6 +39,25 @@ def test_directories_and_mounts_do_not_count_as_changes():
 @pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:09Z', False)])
 def test_a_file_with_a_whole_second_time_after_the_creation_was_copied_in(time, copied):
     assert copied_in(INSPECTED, [Change('/etc/app.conf', 'changed', at(time))]) == (['/etc/app.conf'] if copied else [])
+
+
+@pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:09Z', False)])
+@pytest.mark.parametrize('is_link', [False, True])
+def test_the_writable_layer_shows_whether_docker_must_be_asked(tmp_path, time, copied, is_link):
+    path, inspected = tmp_path / 'etc/deep/app.conf', dict(INSPECTED, GraphDriver={'Data': {'UpperDir': str(tmp_path)}})
+    path.parent.mkdir(parents=True)
+    if is_link:
+        path.symlink_to('/missing')
+    else:
+        path.touch()
+    os.utime(path, ns=(0, at(time)), follow_symlinks=False)
+    os.utime(path.parent, ns=(0, at('00:00:11Z')))
+    assert may_have_copied_in(inspected) == copied
+    assert not may_have_copied_in(dict(inspected, Config={'Labels': {}}))
+
+
+def test_docker_is_asked_about_a_layer_that_is_no_folder_of_this_host():
+    assert may_have_copied_in(INSPECTED)
 
 
 def test_files_of_unknown_time_or_outside_compose_were_not_copied_in():
