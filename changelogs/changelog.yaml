@@ -1451,6 +1451,8 @@ releases:
         - An interrupted deployment of a project that was removed since ends.
         - A rollback, also the automatic one, could give up with "changed by another
           writer" while the new version kept crashing.
+        - A restart of the watcher during the copy before ``ringfleet compose run``
+          was reported as an internal error.
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
@@ -1458,6 +1460,9 @@ releases:
         - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
           application with standby copies will be down.'
         - '``history`` is faster with thousands of deployments.'
+        - Deployments of large images are faster. The watcher runs ``docker diff``
+          only for containers into which files were copied.
+        - PostgreSQL's log is sent when it is written, not every 0.1 s.
       release_summary: Large databases are no longer frozen in vain.
     fragments:
       - 2.2.0.yml
