@@ -1453,6 +1453,8 @@ releases:
           writer" while the new version kept crashing.
         - A restart of the watcher during the copy before ``ringfleet compose run``
           was reported as an internal error.
+        - Inline secrets and configs could be missing after a failover if ``ringfleet
+          compose`` had run on a host whose clock was up to 2 s behind.
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``

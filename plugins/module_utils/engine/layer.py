@@ -24,6 +24,8 @@ _SECOND = 10 ** 9
 NEVER = '0001-01-01T00:00:00Z'
 _STAMP = re.compile(r'(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)')
 _SHOWN = 100
+# Compose gives its files the time of the host on which it runs. The clocks of a fleet may differ by this much.
+_SKEW_S = 2
 
 
 def ns_of(text):
@@ -109,5 +111,5 @@ def may_have_copied_in(inspected):
 
 
 def _copy_test(inspected):
-    created_ns = ns_of(inspected['Created']) // _SECOND * _SECOND
-    return lambda modified_ns: modified_ns >= created_ns and modified_ns % _SECOND == 0
+    earliest_ns = (ns_of(inspected['Created']) // _SECOND - _SKEW_S) * _SECOND
+    return lambda modified_ns: modified_ns >= earliest_ns and modified_ns % _SECOND == 0

@@ -22,8 +22,9 @@ from .writes import Writes
 # The longest time between two reads of a log that is written or cannot be watched, how often an
 # idle one is confirmed, and the pause after a failure.
 PERIOD_S, _IDLE_MS, _AGAIN_S = 0.1, 400, 2.0
-# A busy database writes all the time. So each round is followed by a rest this many times as long.
-_REST = 4
+# A busy database writes all the time. So each round is followed by a rest this many times as long,
+# and at least so many seconds: each round sends the last page again.
+_REST, _LEAST_REST_S = 4, 0.02
 # The log of a server that has shut down is read for this long. Later, it may be other data.
 _AFTER_SHUTDOWN_S = 2.0
 _SENT = 8
@@ -103,7 +104,8 @@ class Shipper:
                 progress.error, progress.note = str(exc), None
                 progress.due = self._clock.monotonic() + _AGAIN_S
         took_s = self._clock.monotonic() - began
-        rest_s = _REST * took_s if self._writes and self._writes.is_watching else PERIOD_S
+        is_watching = self._writes is not None and self._writes.is_watching
+        rest_s = max(_LEAST_REST_S, _REST * took_s) if is_watching else PERIOD_S
         return 0.0 if self._has_more else max(0.0, min(rest_s, PERIOD_S - took_s))
 
     def _due(self, sources: Sequence[Source]) -> Iterator[tuple[Source, Progress]]:
@@ -127,8 +129,11 @@ class Shipper:
         stream = source.database.stream
         last, now = progress.note or self._resume(source, progress), self._clock.wall()
         is_ours = last.read_at <= progress.read_at or last.read_at in progress.sent
-        if not is_ours or now < progress.read_at:
+        if not is_ours or now < progress.read_at - PERIOD_S * 1000:
             raise tail.Diverged('This host or its clock was set back')
+        if now < progress.read_at:
+            # A small correction of the clock is not worth a new stream.
+            return False
         progress.read_at = max(progress.read_at, last.read_at)
         last, chunk = _next_chunk(source.database, last, progress.cursor)
         # After the read, so that no page of another run is ever shipped.

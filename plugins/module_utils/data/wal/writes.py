@@ -28,6 +28,8 @@ class Writes:
             each is not None and libc.inotify_add_watch(
                 self._events, b'/proc/self/fd/%d' % each, _MODIFY | _ONLY_FOLDER) >= 0
             for each in folders)
+        if not self.is_watching:
+            self.close()
 
     def wait(self, limit_s: float) -> None:
         """Return when a file has been written since the last call, or the time is over."""

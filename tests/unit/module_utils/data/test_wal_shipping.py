@@ -86,12 +86,23 @@ def test_a_watched_log_is_read_when_it_is_written_and_confirmed_when_it_is_idle(
     pair.disk.watch = lambda _folders: SimpleNamespace(is_watching=True, wait=wait, close=lambda: calls.append('closed'))
     shipper = Shipper('h2', pair, pair.clock)
     pair.server.commit('before the watch')
-    assert (shipper.run([pair.source]), calls) == (0, [])
+    assert (shipper.run([pair.source]), calls) == (0.02, [])
     pair.time.pass_(0.25)
-    assert (shipper.run([pair.source]), calls) == (0, [pytest.approx(0.15)])
+    assert (shipper.run([pair.source]), calls) == (0.02, [pytest.approx(0.15)])
     assert rows_in(pair.host_files, pair.host_files.children(pair.stored.root + '/db')[0]) == ['before the watch', 'row 1']
     pair.source.flaw = 'diverged'
     assert (shipper.run([pair.source]), calls[1:]) == (0.1, ['closed'])
+
+
+def test_a_small_correction_of_the_clock_only_delays_the_log():
+    pair = Pair()
+    shipper = Shipper('h2', pair, pair.clock)
+    pair.server.commit('first')
+    shipper.run([pair.source])
+    pair.clock.jump(-50)
+    pair.server.commit('second')
+    shipper.run([pair.source])
+    assert (pair.ship(), pair.source.flaw) == (['first', 'second'], '')
 
 
 def test_a_log_that_cannot_be_watched_is_read_ten_times_a_second():

@@ -36,12 +36,12 @@ def test_directories_and_mounts_do_not_count_as_changes():
     assert own_changes(DIFF, INSPECTED) == OWN
 
 
-@pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:09Z', False)])
-def test_a_file_with_a_whole_second_time_after_the_creation_was_copied_in(time, copied):
+@pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:08Z', True), ('00:00:07Z', False)])
+def test_a_file_with_a_whole_second_time_after_the_creation_by_any_host_s_clock_was_copied_in(time, copied):
     assert copied_in(INSPECTED, [Change('/etc/app.conf', 'changed', at(time))]) == (['/etc/app.conf'] if copied else [])
 
 
-@pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:09Z', False)])
+@pytest.mark.parametrize(('time', 'copied'), [('00:00:10Z', True), ('00:00:11Z', True), ('00:00:11.5Z', False), ('00:00:08Z', True), ('00:00:07Z', False)])
 @pytest.mark.parametrize('is_link', [False, True])
 def test_the_writable_layer_shows_whether_docker_must_be_asked(tmp_path, time, copied, is_link):
     path, inspected = tmp_path / 'etc/deep/app.conf', dict(INSPECTED, GraphDriver={'Data': {'UpperDir': str(tmp_path)}})
