@@ -1454,7 +1454,10 @@ releases:
         - A restart of the watcher during the copy before ``ringfleet compose run``
           was reported as an internal error.
         - Inline secrets and configs could be missing after a failover if ``ringfleet
-          compose`` had run on a host whose clock was up to 2 s behind.
+          compose`` had run on a host whose clock was up to 2 s behind, if the
+          container had written over 50 files, or after a recovery by ``start.sh``.
+        - If the clock was set back while no backup host answered, the stream of PostgreSQL's
+          log looked current.
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``

@@ -4,6 +4,7 @@
 """Changed files in a container's writable layer. A move copies only those that Compose copied in, and lists the others."""
 from __future__ import annotations
 
+import math
 import os
 import posixpath
 import re
@@ -26,6 +27,8 @@ _STAMP = re.compile(r'(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d
 _SHOWN = 100
 # Compose gives its files the time of the host on which it runs. The clocks of a fleet may differ by this much.
 _SKEW_S = 2
+# Compose copies its files between the creation of a container and its start, which may wait for other services.
+_FIRST_START_S = 600
 
 
 def ns_of(text):
@@ -48,7 +51,11 @@ def own_changes(diff, inspected):
     mounts |= {path.rstrip('/') for path in inspected['HostConfig'].get('Tmpfs') or ()}
     found = [Change(each['Path'], _KINDS[each['Kind']]) for each in diff
              if each['Path'] not in parents and not any((each['Path'] + '/').startswith(mount + '/') for mount in mounts)]
-    return sorted(found, key=lambda each: (not each.path.startswith(_SECRETS), _ORDER.index(each.kind), each.path))
+    # A later file may be a large download, whose time in whole seconds is its server's.
+    is_early = _copy_test(inspected, _FIRST_START_S)
+    timed = filter(None, (timed_on_disk(inspected, each) for each in found)) if folder_of(inspected) else ()
+    early = {each.path for each in timed if is_early(each.modified_ns)}
+    return sorted(found, key=lambda each: (not each.path.startswith(_SECRETS), each.path not in early, _ORDER.index(each.kind), each.path))
 
 
 def folder_of(inspected):
@@ -77,7 +84,7 @@ def paths_of(paths):
 
 
 def copied_in(inspected, changes):
-    """Paths of the files that Compose copied into a container when it created it: inline configs and secrets. Also those of "docker cp".
+    """Paths of the files that Compose copied into a container when it created it: inline configs and secrets. Also newer ones of "docker cp".
 
     "docker compose up" does not copy them again, because it sees no change. The archive format of the Docker API stores whole seconds, so a changed
     file whose modification time has no fraction was copied in. Files that a process wrote have a fraction.
@@ -110,6 +117,6 @@ def may_have_copied_in(inspected):
     return False
 
 
-def _copy_test(inspected):
-    earliest_ns = (ns_of(inspected['Created']) // _SECOND - _SKEW_S) * _SECOND
-    return lambda modified_ns: modified_ns >= earliest_ns and modified_ns % _SECOND == 0
+def _copy_test(inspected, within_s=math.inf):
+    created_s = ns_of(inspected['Created']) // _SECOND
+    return lambda modified_ns: modified_ns % _SECOND == 0 and -_SKEW_S <= modified_ns // _SECOND - created_s <= within_s

@@ -9,6 +9,7 @@ which may describe other containers than those that have written the data.
 
 from __future__ import annotations
 
+import base64
 import json
 import shlex
 from collections.abc import Collection, Iterator, Sequence
@@ -20,6 +21,7 @@ from ...engine.create_request import with_endpoints, with_ids
 from ...engine.failover_label import has_lease
 from ...engine.images import alias_of
 from ...engine.restart_policy import for_docker
+from ...engine.tar_files import dated
 from ...names import LABEL_IMAGE_NAME, LABEL_SERVICE
 from ...workloads import networks
 from ...workloads.data import LAYER, VOLUME, Data, data_in, project_in
@@ -34,6 +36,8 @@ from .points import FRESH, Point, image_key
 # The words of commands.
 Commands = Iterator[Sequence[str]]
 _WAITS = {'service_healthy': 'await_health', 'service_completed_successfully': 'await_end'}
+# By this second since the epoch, a later fleet knows the files as copied in (engine/layer.py).
+_AFTER_ANY_CREATION = 2**31 - 1
 _BEGIN = r"""#!/bin/sh
 # Starts this application on a host with Docker and restic. Run it as root, with the variables
 # RESTIC_REPOSITORY and RESTIC_PASSWORD. It replaces nothing.
@@ -240,7 +244,8 @@ def _container(request: dict[str, Any], aliases: dict[str, str]) -> Commands:
             {'Container': name, 'EndpointConfig': endpoints[network]})
     yield 'fill_layer', name_of(Data(LAYER, '', name)), name
     if request.get('copied'):
-        yield 'copy_in', name, request['copied']
+        archive = dated(base64.b64decode(request['copied']), _AFTER_ANY_CREATION)
+        yield 'copy_in', name, base64.b64encode(archive).decode('ascii')
 
 
 def _start(request: dict[str, Any], idle: Collection[str]) -> Commands:

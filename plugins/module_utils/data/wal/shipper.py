@@ -28,6 +28,7 @@ _REST, _LEAST_REST_S = 4, 0.02
 # The log of a server that has shut down is read for this long. Later, it may be other data.
 _AFTER_SHUTDOWN_S = 2.0
 _SENT = 8
+_SET_BACK = 'This host or its clock was set back'
 
 
 @dataclass(eq=False)
@@ -127,10 +128,12 @@ class Shipper:
     def _ship(self, source: Source, progress: Progress) -> bool:
         """Returns whether there is more."""
         stream = source.database.stream
+        # Before any request, which may fail for a long time.
+        if self._clock.wall() < progress.read_at - PERIOD_S * 1000:
+            raise tail.Diverged(_SET_BACK)
         last, now = progress.note or self._resume(source, progress), self._clock.wall()
-        is_ours = last.read_at <= progress.read_at or last.read_at in progress.sent
-        if not is_ours or now < progress.read_at - PERIOD_S * 1000:
-            raise tail.Diverged('This host or its clock was set back')
+        if last.read_at > progress.read_at and last.read_at not in progress.sent:
+            raise tail.Diverged(_SET_BACK)
         if now < progress.read_at:
             # A small correction of the clock is not worth a new stream.
             return False

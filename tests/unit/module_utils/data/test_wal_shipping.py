@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 import threading
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.streams import Span, Stream, continuation
@@ -103,6 +104,14 @@ def test_a_small_correction_of_the_clock_only_delays_the_log():
     pair.server.commit('second')
     shipper.run([pair.source])
     assert (pair.ship(), pair.source.flaw) == (['first', 'second'], '')
+
+
+def test_a_clock_that_is_set_back_ends_the_stream_to_a_dead_host():
+    pair = Pair()
+    pair.source.progress['h2'].note = None
+    pair.clock.jump(-3600_000)
+    Shipper('h2', SimpleNamespace(ask=Mock(side_effect=FilesError('no answer'))), pair.clock).run([pair.source])
+    assert 'set back' in pair.source.flaw
 
 
 def test_a_log_that_cannot_be_watched_is_read_ten_times_a_second():

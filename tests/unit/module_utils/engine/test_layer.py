@@ -5,16 +5,20 @@
 from __future__ import annotations
 
 import base64
+import io
 import json
 import os
+import tarfile
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.history import start_script
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.interface import Change
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.layer import ns_of, own_changes, paths_of, copied_in, may_have_copied_in
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.tar_files import joined
 
 COMPOSE = {'com.docker.compose.project': 'shop'}
 INSPECTED = {'Id': 'abc', 'Created': '2026-01-01T00:00:10.9Z', 'Config': {'Labels': COMPOSE}, 'HostConfig': {'Tmpfs': {'/run/cache': ''}},
@@ -54,6 +58,17 @@ def test_the_writable_layer_shows_whether_docker_must_be_asked(tmp_path, time, c
     os.utime(path.parent, ns=(0, at('00:00:11Z')))
     assert may_have_copied_in(inspected) == copied
     assert not may_have_copied_in(dict(inspected, Config={'Labels': {}}))
+
+
+@pytest.mark.parametrize(('time', 'first'), [('00:00:11Z', '/etc/app.conf'), ('01:00:00Z', '/app/0.pyc')])
+def test_a_config_of_compose_comes_before_what_the_container_has_written(tmp_path, time, first):
+    times = {'/app/0.pyc': at('00:00:11.5Z'), '/etc/app.conf': at(time)}
+    for path, modified_ns in times.items():
+        (tmp_path / path[1:]).parent.mkdir()
+        (tmp_path / path[1:]).touch()
+        os.utime(tmp_path / path[1:], ns=(0, modified_ns))
+    inspected = dict(INSPECTED, GraphDriver={'Data': {'UpperDir': str(tmp_path)}})
+    assert own_changes([{'Path': path, 'Kind': 1} for path in times], inspected)[0].path == first
 
 
 def test_docker_is_asked_about_a_layer_that_is_no_folder_of_this_host():
@@ -105,3 +120,15 @@ def test_the_engine_adds_modification_times_and_skips_directories():
         found = DockerEngine('tcp://127.0.0.1:%d' % server.server_port).changes('web')
         server.shutdown()
     assert found == [Change('/run/secrets/token', 'added', at('00:00:11Z')), Change('/database', 'added', at('00:05:00.25Z')), *OWN[3:]]
+
+
+def test_a_secret_that_the_start_script_has_restored_counts_as_copied_in():
+    one = io.BytesIO()
+    with tarfile.open(fileobj=one, mode='w') as part:
+        part.addfile(tarfile.TarInfo('token'), io.BytesIO())
+    request = {'name': 'web', 'copied': base64.b64encode(joined(lambda _path: one.getvalue(), ['/run/secrets/token'])).decode(),
+               'config': {'Image': 'web', 'Labels': {}, 'HostConfig': {}, 'NetworkingConfig': {'EndpointsConfig': {}}}}
+    [piped] = [each[2] for each in start_script._container(request, {}) if each[0] == 'copy_in']
+    with tarfile.open(fileobj=io.BytesIO(base64.b64decode(piped))) as whole:
+        changes = [Change('/' + each.name, 'added', int(each.mtime) * 10 ** 9) for each in whole]
+    assert copied_in(INSPECTED, changes) == ['/run/secrets/token']
