@@ -196,8 +196,8 @@ class Restic:
     def scan(self, where: Location, tags: Mapping[str, str]) -> Iterator[Snapshot]:
         """The same one by one, oldest first. restic leaves out those that it cannot read."""
         words = ['snapshots', '--no-lock', '--json', *(['--tag', _joined(tags)] if tags else [])]
-        with self._listing(where, words) as output:
-            for each in _items(output):
+        with contextlib.ExitStack() as stack:
+            for each in _items(stack.enter_context(self._listing(where, words))):
                 summary = each.get('summary', {})
                 yield Snapshot(each['id'], {key: unquote(value) for key, _sign, value in (
                     tag.partition('=') for tag in each.get('tags', ()))},

@@ -141,7 +141,8 @@ def test_a_container_that_docker_is_removing_is_gone(api: DockerApi, monkeypatch
 
 @pytest.mark.parametrize("method, call", [("changes", "diff"), ("layer_size", "containers")])
 def test_a_walk_is_repeated_a_few_times_if_a_path_vanishes(api: DockerApi, monkeypatch: pytest.MonkeyPatch, method: str, call: str) -> None:
-    api.answers["GET /containers/abc/json"] = {"Id": "abc", "HostConfig": {}, "GraphDriver": {"Data": {"UpperDir": "/layer"}}}
+    api.answers["GET /containers/abc/json"] = {"Id": "abc", "Created": "2026-01-01T00:00:10Z", "HostConfig": {},
+                                               "GraphDriver": {"Data": {"UpperDir": "/layer"}}}
     api.answers["GET /info"] = {"DockerRootDir": "/var/lib/docker"}
     gone = docker.errors.APIError("500", explanation="mount callback failed: lstat /a: no such file or directory")
     monkeypatch.setattr(docker.APIClient, call, Mock(side_effect=[gone, gone, [], gone, gone, gone]))
