@@ -55,17 +55,24 @@ operations:
   elements: dict
 """
 
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.rpc.client import argument_spec, run
+from ..module_utils.rpc.client import Client, argument_spec, run
+
+
+def info(module: AnsibleModule, client: Client) -> dict[str, Any]:
+    """Return the module's result."""
+    found = client.call('operation.info', name=module.params['name'], ended=module.params['ended'])
+    return dict(found, changed=False)
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec(name={'type': 'str', 'default': ''},
                                          ended={'type': 'bool', 'default': False}),
                            supports_check_mode=True)
-    run(module, lambda client: dict(client.call(
-        'operation.info', name=module.params['name'], ended=module.params['ended']), changed=False))
+    run(module, lambda client: info(module, client))
 
 
 if __name__ == '__main__':
