@@ -6,4 +6,4 @@ from __future__ import annotations
 
 VERSION = '2.2.0'
 # Rises with each change of a table, a stored format, or what watchers say to each other. Watchers work together only if they have the same.
-PROTOCOL = 13
+PROTOCOL = 14

@@ -146,7 +146,7 @@ SHARES = (
     )),
     Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
         _slow(_on_lab("streaming", "PostgreSQL's log survives power cuts, and is restored to a second", "tests/integration/streaming"), 10,
-              "data/standby data/wal data/wal/replay moves/migration/data runner/restore"),
+              "data/blocks data/standby data/wal data/wal/replay moves/migration/data runner/restore"),
     )),
     Plan("share 10", setup=(_LAB, _FLEET), on_lab=(
         _slow(_on_lab("five", "two more hosts join, fail, change their address and leave", "tests/five"), 25,

@@ -57,6 +57,7 @@ class FakeTransfer:
         self.files = host.fleet.files
         self.refuses = False
         self.generation = 0
+        self.follows, self.missed = False, None
 
     def channel(self, row):
         return FakeChannel(self.host, row.host)
@@ -79,7 +80,7 @@ class FakeTransfer:
         return hashlib.sha256(data).hexdigest()
 
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
-             syncs_later=False):
+             syncs_later=False, follows=False):
         """Like transfer.ssh.SshTransfer."""
         target = self.host.fleet[row.host]
         if self.refuses or not target.up or not target.alive:
@@ -97,6 +98,13 @@ class FakeTransfer:
         target.host_files.replace(there, found)
         target.watcher.migrations.note_arrival(move, there)
         return sum(map(len, found.values()))
+
+    def way(self, path):
+        """Like transfer.ssh.SshTransfer. Files have no blocks here, so a test says whether they are followed."""
+        return self.follows and not self.missed, ''
+
+    def missed_write(self):
+        return self.missed
 
     def sync(self, row, move):
         """Like transfer.ssh.SshTransfer."""

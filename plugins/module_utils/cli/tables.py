@@ -62,6 +62,8 @@ def copies(answer):
         return 'There are no copies. The label ringfleet.standby=15m on an application asks for them.'
     agents = {each['name']: ', '.join(each['agents']) for each in answer['copies'] if each.get('agents')}
     notes = ['The data of %s is also writable for %s, through a mount of the system. That is not paused for a copy.' % each for each in sorted(agents.items())]
+    ways = {(each['name'], each['way'], each['obstacle']) for each in answer['copies'] if each['way']}
+    notes += ['Way of %s: %s%s.' % (name, way, why and '; a large file is compared whole, because ' + why) for name, way, why in sorted(ways)]
     return Table(('APPLICATION', 'COPY ON', 'AGE', 'MB', 'PAUSED FOR', 'FOLDER', 'USABLE'), rows,
                  after='\n'.join(filter(None, (costs(answer.get('costs', ())), *notes))))
 

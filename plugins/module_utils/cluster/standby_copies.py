@@ -21,6 +21,8 @@ from .streams import Stream
 _KEY = 'copies of '
 # StandbyCopies.max_age_s after "ringfleet use-copy", with which every copy counts.
 ANY_AGE_S = 100 * 365 * 86400
+# StandbyCopy.way. The last replaces any other when the copy's source has missed a write.
+SNAPSHOT, BLOCKS, FILES, DOUBTED = 'snapshot', 'changed blocks', 'whole files', 'in doubt'
 
 
 @dataclass(frozen=True)
@@ -67,6 +69,9 @@ class StandbyCopy(FromDict):
     failed: tuple = ()
     # {Point.ran_with: Point.ran_at} of the one-off containers before which it was the last copy.
     runs: dict = field(default_factory=dict)
+    # How the pause has found its changes, and why it has compared large files whole.
+    way: str = ''
+    obstacle: str = ''
 
     @classmethod
     def from_dict(cls, data):
@@ -158,6 +163,10 @@ class StandbyCopies(FromDict):
         now = self.hosts.get(host)
         return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
 
+    def doubted(self, at):
+        """The same after their host has found that it misses writes. Earlier ones count as changed: any file in their folders may once have been patched."""
+        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) if each.taken_at <= at else each for host, each in self.hosts.items()})
+
     def marked_unreplayable(self, host, copy, failure):
         """The same after the replay onto a StandbyCopy on a host has failed."""
         now = self.hosts.get(host)
@@ -177,7 +186,7 @@ class StandbyCopies(FromDict):
         if self.is_forced:
             return ''
         if copy.is_changed:
-            return 'somebody has changed it'
+            return 'it may lack a write' if copy.way == DOUBTED else 'somebody has changed it'
         if copy.is_superseded:
             return 'the data was restored or replaced since'
         if copy.revision < row.data_since:

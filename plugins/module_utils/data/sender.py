@@ -21,6 +21,7 @@ from ..store.interface import Store
 from ..workloads.data import Data
 from ..workloads.host_files import FILE
 from ..workloads.local_data import LocalData
+from .blocks.block_sender import MissedWrite
 from .transfer.ssh import SshTransfer
 
 # In bytes. A larger project folder stays behind.
@@ -107,7 +108,7 @@ class Sender:
                 left_s = max(1.0, limit_s - (self._clock.monotonic() - began)) if limit_s else None
                 sent += self._transfer.copy(to, ident, number, path, since_ns, progress=report,
                                             limit_s=left_s, is_last=is_last, is_paused=is_paused,
-                                            syncs_later=syncs_later,
+                                            syncs_later=syncs_later, follows=True,
                                             original=(originals or {}).get(number, ''))
         finally:
             self.transfers.drop(ident)
@@ -116,6 +117,16 @@ class Sender:
     def sync(self, to: HostRow, ident: str) -> None:
         """Return when what was sent with ``syncs_later`` is on the disk of the other host."""
         self._transfer.sync(to, ident)
+
+    def way(self, paths: Iterable[str]) -> tuple[bool, str]:
+        """(whether the writes to files in some parts are followed, why not to all large ones)."""
+        ways = [self._transfer.way(each) for each in paths]
+        return any(each[0] for each in ways), max((each[1] for each in ways), default='')
+
+    def missed_write(self) -> MissedWrite | None:
+        """The write whose loss has ended that on this host."""
+        found: MissedWrite | None = self._transfer.missed_write()
+        return found
 
     def send_project(self, to: HostRow, ident: str, number: int, data: Data, whole: bool) -> None:
         """Send a part of a large project folder. Send all parts without ``whole`` first."""

@@ -24,6 +24,8 @@ from ..cluster.hints.udp import Datagrams
 from ..cluster.load.cgroup import Cgroups, read_text
 from ..cluster.ring.node import SystemdNode
 from ..data.history.access import offsite_of
+from ..data.blocks.block_sender import BlockSender
+from ..data.blocks.tracker import Tracker
 from ..data.transfer.data_server import DataServer
 from ..data.transfer.ssh import SshTransfer
 from ..engine.docker import DockerEngine
@@ -104,13 +106,14 @@ def _build(settings, secrets, log, wake, make_store):
         report_bug(log, exc)
 
     store = make_store(settings, secrets)
-    transfer = SshTransfer(settings)
+    files = HostFiles(settings.state_dir, WriteWatch())
+    transfer = SshTransfer(settings, BlockSender(Tracker('ringfleet-%s' % settings.host), files, log))
     events = Events(engine, clock, wake, log, os.path.join(settings.state_dir, 'events'))
     post = Post(settings.guard_orders_file, settings.guard_receipt_file)
     cache = FilterCache()
     watcher = Watcher(Outside(settings, secrets.seal_key, clock, store, engine, Cgroups(), transfer,
                               lambda name, size: Workers(name, size, on_bug, wake),
-                              events, me, free_disk, probe, post, HostFiles(settings.state_dir, WriteWatch()), Netfilter(cache), log, run_command,
+                              events, me, free_disk, probe, post, files, Netfilter(cache), log, run_command,
                               Processes(), Namespaces(), Device(Encryption(generation=secrets.generation), cache),
                               Datagrams(settings.address, settings.guard_port), execute, secrets.fence,
                               SystemdNode(settings.repaired_file),

@@ -17,4 +17,6 @@ for folder in /var/lib/docker /var/lib/containerd /var/lib/ringfleet /srv; do
     mkdir -p "/lab-disk/root$folder"
     mount --mkdir --bind "/lab-disk/root$folder" "$folder"
 done
+# A real host has it from systemd. The watcher traces the writes to this disk with it.
+if grep -q tracefs /proc/filesystems; then mount -t tracefs tracefs /sys/kernel/tracing; fi
 exec /usr/local/sbin/lab-entry

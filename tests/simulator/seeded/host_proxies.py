@@ -96,6 +96,7 @@ class HostTransfer:
         self._host = host
         self._inner = host.transfer
         self.reconnect, self.is_arriving, self.local_progress = self._inner.reconnect, self._inner.is_arriving, self._inner.local_progress
+        self.way, self.missed_write = self._inner.way, self._inner.missed_write
 
     def call(self, row, method, /, **params):
         """The other watcher cannot run on a thread of this host. So the deadlines of moves are never extended."""
@@ -109,7 +110,7 @@ class HostTransfer:
         return self._host.do('send', (row.host, move), once, before_s=_SEND_S)
 
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
-             syncs_later=False):
+             syncs_later=False, follows=False):
         def once():
             if not self._host.reaches(row.address):
                 raise EngineError('Data could not be copied to %s' % row.host)

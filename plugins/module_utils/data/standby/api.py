@@ -59,7 +59,7 @@ class StandbyApi:
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size,
-                          'pause_ms': each.pause_ms, 'reason': reason,
+                          'pause_ms': each.pause_ms, 'reason': reason, 'way': each.way, 'obstacle': each.obstacle,
                           'stretched_s': copies.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': not reason}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host)

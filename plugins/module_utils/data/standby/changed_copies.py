@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...cluster.standby_copies import StandbyCopies
+from ...cluster.standby_copies import DOUBTED, StandbyCopies
 from ...engine.interface import Engine
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
@@ -42,4 +42,4 @@ class ChangedCopies:
                                   _PROBLEM % (name, folder_of(self._engine, name, copy.slot)),
                                   application=name)
                           for name, copy in here.items()
-                          if self._received.mark_if_changed(name, copy)]
+                          if copy.way != DOUBTED and self._received.mark_if_changed(name, copy)]

@@ -16,7 +16,7 @@ from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
 from ...cluster.record import revised
 from ...cluster.spec_store import kept
-from ...cluster.standby_copies import StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
+from ...cluster.standby_copies import BLOCKS, FILES, SNAPSHOT, StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
 from ...cluster.workload_status import OURS
 from ...engine.interface import Engine
 from ...engine.labels import SHORT_STANDBY_S, standby_s
@@ -62,6 +62,8 @@ _NO_DATA = ('it has no volume or data folder, so a failover would lose what it w
             'ringfleet.standby by ringfleet.exclusive=true')
 # Older versions could leave wrong bytes in a file with the right size and time (data/transfer/data_server.py).
 _COMPARED = ' compared'
+# In place of a folder: MissedWrite.found_at of the last write after which all of them were forgotten.
+_DOUBTED = 'missed write' + _COMPARED
 # Every file has changed since this nanosecond.
 _EVER_NS = 1
 
@@ -103,7 +105,7 @@ class StandbyCopier:
         self._workloads = workloads
         self._jobs = jobs
         self._recorder = recorder
-        # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state):
+        # {(id of a workload, hash of its specification, its revision and desired state, backup, when this host got its state, its MissedWrite):
         #  monotonic second of its next copy}
         self._due = Notes()
         # {the same: how many pauses have failed since its last copy}
@@ -207,10 +209,11 @@ class StandbyCopier:
         return ''
 
     def unprotected(self):
-        """A Problem for each workload that has had no backup host for a while, or has a volume that no copy includes."""
+        """A Problem for each workload that has had no backup host for a while, or has a volume that no copy includes; and one for a missed write."""
         now = self._clock.monotonic()
         found = [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
                  for name, since in self._alone.items() if now - since >= _ALONE_S]
+        found += [missed.problem(self._host, self._settings.state_dir)] if (missed := self._sender.missed_write()) else []
         return found + [Problem(kinds.VOLUME_LEFT_OUT, 'failovers and restore points of %s are incomplete: %s' % (each.name, why), application=each.name)
                         for each in self._last_pass.view.managed if (why := self._left_out.get(_with_containers(each)))]
 
@@ -265,7 +268,7 @@ class StandbyCopier:
     def _due_key(self, row, backup):
         # The return of this host must end "ringfleet use-copy" at once, not at the next copy.
         own = self._members.of(self._host)
-        return row.instance, row.spec_hash, row.revision, row.desired_state, backup.host, own and own.since_at
+        return row.instance, row.spec_hash, row.revision, row.desired_state, backup.host, own and own.since_at, self._sender.missed_write()
 
     def _is_due_for_stream(self, key, now):
         return self._streamer.needs_copy(*key) and not self._problems.get(key) and now >= self._for_stream.get(key, now)
@@ -372,6 +375,7 @@ class StandbyCopier:
 
     def _request(self, workload, row):
         """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
+        self._doubt(row)
         copies = copies_of(self._store, row.name)
         spec = kept(self._store, self._key, row.name, row.spec_hash)
         if copies.is_forced and workload.state in UP:
@@ -387,6 +391,16 @@ class StandbyCopier:
         if not data_in(spec.request) and not spec.request['shared']:
             raise MoveRefused(_NO_DATA)
         return spec.request
+
+    def _doubt(self, row):
+        """Once after this host has missed a write: keep failovers from the copies that may lack one, and have all their folders compared."""
+        if missed := self._unhandled_miss(row):
+            change_copies(self._store, row.name, lambda copies: copies.doubted(missed.found_at))
+            self._filled.put(row.name, {_DOUBTED: missed.found_at})
+
+    def _unhandled_miss(self, row):
+        missed = self._sender.missed_write()
+        return missed if missed and self._filled.entries().get(row.name, {}).get(_DOUBTED) != missed.found_at else None
 
     def _reject(self, seen, copy):
         """Let no failover start a StandbyCopy unasked. :param seen: the WorkloadRow of the containers that have other data."""
@@ -506,6 +520,9 @@ class StandbyCopier:
         self._note_filled(row, {each.slot: since_ns or _EVER_NS for each in done})
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
+        is_followed, obstacle = self._sender.way(self._sender.changed(copied_data(request), containers, 0).values())
+        if self._unhandled_miss(row):
+            raise Interrupted('this host has missed a write meanwhile')
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
         verdict = self._check(self._ledger.check_content(row.name, row.instance, containers, size), row.name)
         generation = self._ledger.advance(row.name)
@@ -514,7 +531,8 @@ class StandbyCopier:
         copy = StandbyCopy(0, 0, row.instance, row.spec_hash, taken_at, size, pause_ms, verdict.identity, verdict.history, revision=row.revision,
                            generation=generation, host_names=host_names(request, containers),
                            idle=idle_at_copy(containers, (*row.stopped, *row.finished)), failed=row.failed, position=position,
-                           streams=streams, saved_at=saved_at, agents=agents)
+                           streams=streams, saved_at=saved_at, agents=agents,
+                           way=BLOCKS if is_followed else SNAPSHOT if snapshots and not rest else FILES, obstacle=obstacle if rest or not snapshots else '')
         for each in done:
             each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name)),

@@ -22,6 +22,7 @@ from ...errors import RingfleetError
 from ...lib.files.changes import QUICK, search
 from ...lib.unix_server import UnixServer
 from ...rpc.envelope import MAX_BYTES
+from ..blocks.patched import PatchedFiles
 from . import channel
 from .forced_command import SOCKET
 
@@ -29,7 +30,7 @@ from .forced_command import SOCKET
 # Its own script for that, rrsync, creates no device files, but deleted files of an image are device files in the layer of a container.
 _ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-level=1 )?(?:--bwlimit=[0-9]+ )?(?:--delete(?:-during)? |--size-only )?'
               r'--stats -@-1 --numeric-ids --inplace \. \./')
-_COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(%s)\n' % _ARGUMENTS)
+_COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(blocks|%s)\n' % _ARGUMENTS)
 _SYNC = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) sync\n')
 _LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
 _OTHER = re.compile(r'([^ ]+) (call|docker|wal)\n')
@@ -46,7 +47,9 @@ class _Handler(socketserver.BaseRequestHandler):
                 opened.callback(os.close, each)
             status = self.server.run(text.decode('utf-8', 'replace'), files, opened)
             if isinstance(status, int):
-                self.request.sendall(bytes([status & 255]))
+                # The other host ends a channel without waiting for this.
+                with contextlib.suppress(BrokenPipeError):
+                    self.request.sendall(bytes([status & 255]))
             else:
                 socket.send_fds(self.request, [b'\0'], [status.fileno()])
 
@@ -70,6 +73,7 @@ class DataServer(UnixServer):
         self._arrived = arrived or (lambda _move, _path: None)
         # {(host, move): the paths whose last transfer may be only in memory}
         self._unsynced = {}
+        self._patched = PatchedFiles()
         path = os.path.join(folder, SOCKET)
         super().__init__(path, _Handler, 'data')
         # The SSH user has the group of the folder.
@@ -105,6 +109,8 @@ class DataServer(UnixServer):
         except RingfleetError as exc:
             os.write(files[2], ('ringfleet: %s\n' % exc).encode('utf-8'))
             return _REFUSED
+        if arguments == 'blocks':
+            return self._patch(path, files, lambda: self._finish(host, move, path, is_unsynced))
         if os.path.isdir(path):
             status = _receive(path, arguments.replace('--inplace ', '') if _may_have_hard_links(path) else arguments, files)
         else:
@@ -113,11 +119,24 @@ class DataServer(UnixServer):
                 open(path, 'ab').close()
                 os.link(path, os.path.join(folder, os.path.basename(unquote(name))))
                 status = _receive(folder, arguments, files)
+        self._finish(host, move, path, is_unsynced)
+        return status
+
+    def _patch(self, path, files, finish):
+        def answer(request, data):
+            if request['verb'] != 'end':
+                return self._patched.answer(path, request, data)
+            finish()
+            return {}, b''
+
+        channel.serve(files[0], files[1], answer)
+        return 0
+
+    def _finish(self, host, move, path, is_unsynced):
         if is_unsynced:
             self._unsynced.setdefault((host, move), set()).add(path)
         else:
             self._sync(move, path)
-        return status
 
     def _sync_all(self, host, move):
         paths = self._unsynced.pop((host, move), None)

@@ -9,6 +9,7 @@ It runs without privileges, for the other host that its second argument names. `
 - ``data MOVE NUMBER NAME --server ...``: rsync, with the name of the folder or file.
   The watcher runs it as root, restricted to this data of this move (data/transfer/data_server.py).
   With ``unsynced`` before ``--server``, it does not wait for the disk. ``data MOVE sync`` does that later.
+  With ``blocks`` in place of rsync's options, the watcher patches large files (data/blocks/patched.py).
 - ``logs WORKLOAD LINES``: the watcher prints them.
 - ``call``: the watcher answers a request of the other watcher.
 - ``wal``: the watcher stores and reads the logs of databases (data/transfer/channel.py).

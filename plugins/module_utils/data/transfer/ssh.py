@@ -19,9 +19,10 @@ import subprocess
 import tempfile
 import threading
 import time
+from functools import partial
 from urllib.parse import quote
 
-from ...errors import EngineError, SameSource, TransferTimeout
+from ...errors import EngineError, FilesError, SameSource, TransferTimeout
 from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
@@ -29,6 +30,7 @@ from ...rpc import envelope
 from .channel import Channel
 from .holes import sparse_files
 from .local_copies import LocalCopies
+from .patching import Patching
 from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
@@ -50,10 +52,11 @@ _TRIES = 3
 class SshTransfer:
     """Copies images and data to other hosts, and receives their images.
 
-    :param settings: Settings.
+    :param settings: Settings. :param blocks: a BlockSender, or None to leave all files to rsync.
     """
 
-    def __init__(self, settings):
+    def __init__(self, settings, blocks=None):
+        self._blocks = blocks
         self._settings = settings
         self._folder = os.path.join(settings.state_dir, 'transfer')
         self._local = LocalCopies()
@@ -105,7 +108,7 @@ class SshTransfer:
                    '-o', 'ControlMaster=auto', '-o', 'ControlPersist=60']
 
     def copy(self, row, move, number, path, since_ns=0, progress=lambda sent: None, limit_s=None, without=(), is_last=False, original='', is_paused=False,
-             syncs_later=False):
+             syncs_later=False, follows=False):
         """Make a piece of data on the host of ``row`` equal to a folder or file of this host. Returns the number of bytes that were sent.
 
         :param number: that of the data in the creation request of the workload. :param since_ns: compare the content of files that have changed after
@@ -116,16 +119,57 @@ class SshTransfer:
         :param original: of which ``path`` is a snapshot. Only its times tell what has changed, because all files of a snapshot are new.
         :param is_paused: like ``is_last``, but this host keeps the data. So the times of folders may spare the comparison of all files.
         :param syncs_later: do not wait for the disk of the target; the caller calls ``sync``.
+        :param follows: send only the changed blocks of large files, where that is possible. In a pause, they wait on this host for ``sync``.
         :raises EngineError: with the first line that rsync printed.
         """
         # A symbolic link may lead to the data.
         path, ends_at = os.path.realpath(path), time.monotonic() + limit_s if limit_s is not None else None
         original = os.path.realpath(original or path)
-        with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
+        # The workload waits for a last copy.
+        is_urgent = bool(is_paused or limit_s is not None or is_last and since_ns)
+        session = partial(self._session, row, move, number, path, syncs_later, progress, ends_at)
+        rsync = partial(self._copy_files, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent)
+        patches = self._blocks.patches(row.host, move, number, path) if self._blocks and follows and original == path and os.path.isdir(path) else None
+        try:
+            if patches is None or not patches.begin(is_urgent, is_paused and syncs_later):
+                return rsync(())
+            if is_paused and syncs_later and patches.spool(self._settings.state_dir):
+                return rsync(patches.notes)
+            sent = 0
+            if patches.has_adopted:
+                with session() as patching:
+                    # As in moves/migration/copy_data.py, only the id of a move has a hyphen.
+                    patches.send(patching.ask, not is_urgent, '-' in move)
+                sent = patching.sent
+            sent += rsync(patches.notes)
+            if patches.can_adopt and not is_urgent:
+                with session() as patching:
+                    patches.adopt(patching.ask)
+            return sent
+        except FilesError as exc:
+            raise EngineError('Data could not be copied to %s: %s' % (row.host, exc)) from exc
+
+    def _session(self, row, move, number, path, syncs_later=True, progress=lambda sent: None, ends_at=None):
+        """A Patching of one folder."""
+        @contextlib.contextmanager
+        def command():
+            with self._ssh(row) as ssh_command:
+                yield [*ssh_command, '-l', USER, row.address, 'data', move, str(number), quote(os.path.basename(path)), *['unsynced'] * syncs_later, 'blocks']
+
+        return Patching(row.host, command, progress, ends_at, self._settings.copy_kib_s)
+
+    def _copy_files(self, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent, patched):
+        """The part of ``copy`` that rsync does. :param patched: the relative paths of the files that it leaves alone."""
+        with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified, \
+                tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as excluded:
             # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
             command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
                        '--rsync-path=data %s %d %s%s' % (move, number, quote(os.path.basename(path)), ' unsynced' if syncs_later else ''),
                        '-e', ' '.join(ssh_command)]
+            if patched:
+                excluded.writelines(b'/%s\0' % os.fsencode(name) for name in patched)
+                excluded.flush()
+                command += ['--from0', '--exclude-from=%s' % excluded.name]
             if self._settings.copy_kib_s:
                 command.append('--bwlimit=%d' % self._settings.copy_kib_s)
             target = '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
@@ -133,14 +177,16 @@ class SshTransfer:
             def send(*options, source=path + '/'):
                 return self._rsync(row, [*command, *options, source, target], progress, ends_at)
 
-            # The workload waits for a last copy, and the one before it has created the holes.
-            is_urgent = is_paused or limit_s is not None or is_last and since_ns
+            # The copy before an urgent one has created the holes.
             sent = 0 if is_urgent else self._create_holes(command, path, target, progress)
             if os.path.isfile(path):
                 return sent + _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
             if since_ns:
                 _list_modified(original, since_ns, modified, ends_at)
-            sent += _send_listed(send, modified.name) if os.fstat(modified.fileno()).st_size else 0
+            has_others = not _lists_only(modified.name, patched)
+            if is_paused and since_ns and patched and not has_others and os.stat(path).st_ctime_ns < since_ns:
+                return sent
+            sent += _send_listed(send, modified.name) if has_others else 0
             if is_paused and sent and is_only_overwritten(path, since_ns - 1):
                 return sent
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
@@ -154,10 +200,21 @@ class SshTransfer:
 
     def sync(self, row, move):
         """Return when all that ``copy`` has sent with ``syncs_later`` is on the disk of the target. :raises EngineError: it may not be."""
+        for number, patches in (self._blocks.spooled(row.host, move) if self._blocks else {}).items():
+            with self._session(row, move, number, patches.folder) as patching:
+                patches.send_spool(patching.ask)
         with self._ssh(row) as ssh_command:
             status, _text, output = self._run([*ssh_command, '-l', USER, row.address, 'data', move, 'sync'], lambda _sent: None, None)
         if status:
             raise EngineError('Data could not be written to the disk of %s: %s' % (row.host, _failure('ssh', status, output)))
+
+    def way(self, path):
+        """As BlockSender.way."""
+        return self._blocks.way(path) if self._blocks else (False, '')
+
+    def missed_write(self):
+        """BlockSender.missed."""
+        return self._blocks.missed if self._blocks else None
 
     def _create_holes(self, command, path, target, progress):
         """Send the sparse files that the target lacks or has in another size. Returns the number of bytes that were sent.
@@ -322,6 +379,15 @@ def _send_listed(send, names):
     except EngineError:
         # A file may have taken the place of a folder, which only a copy of everything can delete.
         return _sent(send('--delete')) + _sent(send(*options))
+
+
+def _lists_only(listed, names):
+    """Whether a list of ``_list_modified`` has no other paths than these."""
+    entries = {b'./%s' % os.fsencode(name) for name in names}
+    with open(listed, 'rb') as stream:
+        # The list may be very long.
+        text = stream.read(sum(map(len, entries)) + len(entries) + 1)
+    return not text or text.endswith(b'\0') and entries.issuperset(text[:-1].split(b'\0'))
 
 
 def _failure(program, status, output):

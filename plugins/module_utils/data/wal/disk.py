@@ -8,9 +8,10 @@ from __future__ import annotations
 import contextlib
 import os
 import stat
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from ...errors import FilesError
+from ...lib.files.no_links import found, regular
 from .writes import Writes
 
 
@@ -19,43 +20,37 @@ class Disk:
 
     def read(self, root: str, path: str, offset: int, size: int) -> bytes:
         """Fewer bytes at the end of the file, and none if it is missing."""
-        with _found(root, path) as file:
-            if file is None or not stat.S_ISREG(os.fstat(file).st_mode):
-                return b''
-            opened = os.open('/proc/self/fd/%s' % file, os.O_RDONLY)
-            try:
-                return os.pread(opened, size, offset)
-            finally:
-                os.close(opened)
+        with regular(root, path) as file:
+            return b'' if file is None else os.pread(file, size, offset)
 
     def names(self, root: str, path: str = '') -> list[str]:
         """The sorted names in a folder, if there is one."""
-        with _found(root, path) as file:
+        with found(root, path) as file:
             if file is None or not stat.S_ISDIR(os.fstat(file).st_mode):
                 return []
             return sorted(os.listdir('/proc/self/fd/%s' % file))
 
     def link(self, root: str, path: str) -> str:
         """Where a symbolic link leads; '' for anything else."""
-        with _found(root, path) as file:
+        with found(root, path) as file:
             if file is None or not stat.S_ISLNK(os.fstat(file).st_mode):
                 return ''
             return os.readlink('', dir_fd=file)
 
     def inode(self, root: str, path: str) -> int:
         """Tells a file from its copies; 0 if it is missing."""
-        with _found(root, path) as file:
+        with found(root, path) as file:
             return 0 if file is None else os.fstat(file).st_ino
 
     def modified_ns(self, root: str, path: str) -> int:
         """Wall-clock nanoseconds of the last write; 0 if the file is missing."""
-        with _found(root, path) as file:
+        with found(root, path) as file:
             return 0 if file is None else os.fstat(file).st_mtime_ns
 
     def watch(self, folders: Iterable[tuple[str, str]]) -> Writes:
         """The Writes in folders, each given as (root, path). The caller closes them."""
         with contextlib.ExitStack() as opened:
-            return Writes([opened.enter_context(_found(*each)) for each in folders])
+            return Writes([opened.enter_context(found(*each)) for each in folders])
 
     def write(self, path: str, offset: int, data: bytes) -> None:
         """Creates the file and its folders, for root alone."""
@@ -78,23 +73,6 @@ class Disk:
                     os.close(file)
         except OSError as exc:
             raise FilesError('%s cannot be written: %s' % (path, exc.strerror)) from exc
-
-
-@contextlib.contextmanager
-def _found(root: str, path: str) -> Iterator[int | None]:
-    """A descriptor that only names the file: opening a device or a pipe could block."""
-    try:
-        with contextlib.ExitStack() as opened:
-            file = None
-            try:
-                for name in (root + '/.', *filter(None, path.split('/'))):
-                    file = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=file)
-                    opened.callback(os.close, file)
-            except (FileNotFoundError, NotADirectoryError):
-                file = None
-            yield file
-    except OSError as exc:
-        raise FilesError('%s/%s cannot be read: %s' % (root, path, exc.strerror)) from exc
 
 
 def _make_folder(path: str) -> None:

@@ -127,6 +127,7 @@ VOLUME_LEFT_OUT = _kind('volume-left-out', WARNING)
 OLD_DATA_IN_USE = _kind('old-data-in-use', WARNING)
 COPY_FAILED = _kind('copy-failed', WARNING)
 COPY_CHANGED = _kind('copy-changed', WARNING)
+WRITE_MISSED = _kind('write-missed', WARNING)
 COPY_IMPOSSIBLE = _kind('copy-impossible', WARNING)
 STREAM_IMPOSSIBLE = _kind('stream-impossible', WARNING)
 STREAM_BEHIND = _kind('stream-behind', WARNING,

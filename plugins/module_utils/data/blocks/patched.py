@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changes large files in place for another host, and remembers what they hold.
+
+A note says which look of the sender's tracker a file equals. It is only in memory, and counts only
+while nothing else touches the file. So a reboot, a restart or a person ends it.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import os
+from array import array
+from typing import Any
+from zlib import crc32
+
+from ...errors import FilesError
+from ...lib.files.no_links import regular
+from ..transfer.channel import Message
+from .chunks import CHUNK
+
+# FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE
+_PUNCH = 0x3
+_LIBC = ctypes.CDLL(None, use_errno=True)
+_ZEROS = 1 << 20
+_MOST_FOLDERS = 1000
+
+# {relative path: (its note, the result of _state)}
+_Notes = dict[str, tuple[object, object]]
+
+
+class PatchedFiles:
+    """Each folder is for one thread at a time."""
+
+    def __init__(self) -> None:
+        self._folders: dict[str, _Notes] = {}
+
+    def answer(self, folder: str, request: dict[str, Any], data: bytes) -> Message:
+        """Answer a request of data.blocks.patches. :raises FilesError: it cannot be done."""
+        verb, names = request['verb'], request.get('names') or [request.get('name', '')]
+        if any('..' in name.split('/') for name in names):
+            raise FilesError('A file must be below %s' % folder)
+        if verb == 'notes':
+            return {'notes': self._notes(folder, names)}, b''
+        notes = self._folders.setdefault(folder, {})
+        if verb == 'adopt':
+            for name, note in zip(names, request['notes'], strict=True):
+                with regular(folder, name) as file:
+                    if file is not None and os.fstat(file).st_nlink == 1:
+                        notes[name] = note, _state(file)
+            return {}, b''
+        name = names[0]
+        with regular(folder, name, os.O_RDWR) as file:
+            note, state = notes.get(name, (None, None))
+            if file is None or state != _state(file):
+                raise FilesError('%s/%s has changed during the copy' % (folder, name))
+            if verb == 'sums':
+                return {}, sums(os.pread(file, request['length'], request['start'])).tobytes()
+            try:
+                _write(file, request, data)
+            except OSError as exc:
+                del notes[name]
+                raise FilesError('%s/%s cannot be written: %s' % (
+                    folder, name, exc.strerror)) from exc
+            # Half of a patch leaves the former note true: the next one repeats it.
+            notes[name] = request.get('note', note), _state(file)
+        return {}, b''
+
+    def _notes(self, folder: str, names: list[str]) -> dict[str, object]:
+        former, notes = self._folders.pop(folder, {}), {}
+        for name in former.keys() & names:
+            with regular(folder, name) as file:
+                if file is not None and former[name][1] == _state(file):
+                    notes[name] = former[name]
+        self._folders[folder] = notes
+        for old in list(self._folders)[:-_MOST_FOLDERS]:
+            self._folders.pop(old, None)
+        return {name: each[0] for name, each in notes.items()}
+
+
+def sums(data: bytes) -> array[int]:
+    """The checksum of each chunk."""
+    view = memoryview(data)
+    return array('I', (crc32(view[start:start + CHUNK]) for start in range(0, len(data), CHUNK)))
+
+
+def _state(file: int) -> object:
+    status = os.fstat(file)
+    return status.st_dev, status.st_ino, status.st_ctime_ns, status.st_mtime_ns, status.st_size
+
+
+def _write(file: int, request: dict[str, Any], data: bytes) -> None:
+    left = memoryview(data)
+    for start, length in request.get('ranges', ()):
+        _write_all(file, left[:length], start)
+        left = left[length:]
+    if 'note' in request:
+        note = request['note']
+        os.ftruncate(file, note['size'])
+        for start, length in request['holes']:
+            _zero(file, start, length)
+        os.utime(file, ns=(os.fstat(file).st_atime_ns, note['modified_ns']))
+
+
+def _write_all(file: int, data: memoryview, start: int) -> None:
+    while data:
+        count = os.pwrite(file, data, start)
+        data, start = data[count:], start + count
+
+
+def _zero(file: int, start: int, length: int) -> None:
+    if not _LIBC.fallocate(file, _PUNCH, ctypes.c_int64(start), ctypes.c_int64(length)):
+        return
+    if (error := ctypes.get_errno()) != errno.EOPNOTSUPP:
+        raise OSError(error, os.strerror(error))
+    for offset in range(start, start + length, _ZEROS):
+        _write_all(file, memoryview(bytes(min(_ZEROS, start + length - offset))), offset)

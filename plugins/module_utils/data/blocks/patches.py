@@ -1,0 +1,186 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sends the changed blocks of large files. rsync copies all else, and leaves those files out."""
+
+from __future__ import annotations
+
+import contextlib
+import pickle
+import posixpath
+import tempfile
+import time
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import asdict, dataclass
+from typing import IO
+
+from ...errors import FilesError
+from ..transfer.channel import Message
+from . import scrub
+from .extents import Range
+from .patch import Note, Replaced, data_of, end_of, first_note, next_note
+from .tracker import Look, Tracker
+
+# Sends a request, with its data, to data.blocks.patched on the other host.
+Ask = Callable[..., Message]
+# More changes than this are sent during the pause.
+_SPOOL_BYTES = 128 << 20
+
+
+@dataclass
+class _Spool:
+    """The changes of a pause. ``notes``: what the other host must still have."""
+
+    file: IO[bytes]
+    notes: dict[str, Note]
+    count: int = 0
+
+
+class Patches:
+    """For one folder and one host. Methods raise FilesError, and as ``ask`` does.
+
+    :param missed: is called with the path of a file whose copy lacks a write, and Note.sure_at.
+    """
+
+    def __init__(self, tracker: Tracker, folder: str, missed: Callable[[str, float], None]) -> None:
+        self._tracker = tracker
+        self.folder = folder
+        self._missed = missed
+        self._looks: dict[str, Look] = {}
+        # What the other host has, as of the last round.
+        self.notes: dict[str, Note] = {}
+        self._spool: _Spool | None = None
+        # Otherwise the other host has no Note, and need not be asked.
+        self.has_adopted = False
+
+    def begin(self, is_urgent: bool, is_paused: bool) -> bool:
+        """Begin a round. Returns whether any file is followed."""
+        self.discard()
+        obstacle = self._tracker.obstacle(self.folder)
+        self._looks = (self._tracker.look if is_urgent else self._tracker.follow)(self.folder)
+        if is_paused and (now := self._tracker.obstacle(self.folder)) != obstacle:
+            # The application must not wait for whole files that no round has compared.
+            raise FilesError('The writes to %s are not followed any more: %s' % (self.folder, now))
+        self.notes = self._continued(self.notes)
+        return bool(self._looks)
+
+    def _continued(self, notes: dict[str, Note]) -> dict[str, Note]:
+        return {name: each for name, each in notes.items()
+                if name in self._looks and self._looks[name].stream == each.stream}
+
+    def _ask_notes(self, ask: Ask, names: Collection[str]) -> dict[str, Note]:
+        answer = ask({'verb': 'notes', 'names': list(names)})[0]
+        return {name: Note(**each) for name, each in answer['notes'].items()}
+
+    def send(self, ask: Ask, scrubs: bool, is_move: bool) -> None:
+        """Patch the files of which the other host has a Note. Afterwards, they are ``notes``."""
+        self.notes = {}
+        theirs = self._ask_notes(ask, self._looks)
+        notes = self._continued(theirs)
+        if scrubs:
+            notes = self._scrubbed(ask, notes, is_move)
+        for name, note in notes.items():
+            # rsync copies what is there now.
+            with contextlib.suppress(Replaced):
+                ranges = self._changed(name, note)
+                after = next_note(note, self._looks[name], ranges, time.time())
+                for each in self._requests(name, ranges, after) if after != theirs[name] else ():
+                    ask(*each)
+                self.notes[name] = after
+
+    def _changed(self, name: str, note: Note) -> list[Range]:
+        return self._tracker.changed(self._looks[name], note.number)
+
+    def _requests(self, name: str, ranges: list[Range], note: Note) -> Iterator[Message]:
+        yield from data_of(self.folder, name, self._looks[name], ranges)
+        yield end_of(name, self._looks[name], note)
+
+    def _scrubbed(self, ask: Ask, notes: dict[str, Note], is_move: bool) -> dict[str, Note]:
+        """Compare what is due, and look again. Returns the Notes that still count."""
+        notes, suspects, now = dict(notes), {}, time.time()
+        for name, note in notes.items():
+            # The target of a move gets the only data, so what has been written since its first
+            # round must prove the tracker.
+            is_whole = is_move and note.checked_at == note.sure_at and (
+                note.modified_ns != self._looks[name].modified_ns)
+            ranges, notes[name] = scrub.due(note, now, is_whole)
+            if ranges:
+                with contextlib.suppress(Replaced):
+                    suspects[name] = note, scrub.differing(
+                        self.folder, name, self._looks[name], ranges, ask)
+        if suspects:
+            self._looks = self._tracker.look(self.folder)
+        notes = self._continued(notes)
+        for name, (note, starts) in suspects.items():
+            if name in notes and scrub.unexplained(
+                    starts, self._looks[name], self._changed(name, note)):
+                path = posixpath.join(self.folder, name)
+                self._missed(path, note.sure_at)
+                raise FilesError('The copy of %s lacks a write. It is compared whole next' % path)
+        return notes
+
+    @property
+    def can_adopt(self) -> bool:
+        """Whether a followed file was left to rsync in this round."""
+        return bool(self._looks.keys() - self.notes.keys())
+
+    def adopt(self, ask: Ask) -> None:
+        """rsync has made the other files equal. Later rounds patch them too."""
+        new = {name: first_note(each, time.time())
+               for name, each in self._looks.items() if name not in self.notes}
+        self.has_adopted = True
+        ask({'verb': 'adopt', 'names': list(new), 'notes': [asdict(each) for each in new.values()]})
+        self.notes = self._ask_notes(ask, self._looks)
+
+    def spool(self, folder: str) -> bool:
+        """Instead of ``send``, keep the changes in a folder of this host for ``send_spool``.
+
+        Returns False, and keeps nothing, if they are too many.
+        """
+        changed = {name: self._changed(name, each) for name, each in self.notes.items()}
+        if not changed or _SPOOL_BYTES < sum(
+                length for ranges in changed.values() for _start, length in ranges):
+            return False
+        with contextlib.ExitStack() as failing:
+            try:
+                file = failing.enter_context(tempfile.TemporaryFile(dir=folder))
+                spool = _Spool(file, self.notes)
+                for name, note in self.notes.items():
+                    after = next_note(note, self._looks[name], changed[name], time.time())
+                    for each in self._requests(name, changed[name], after) if after != note else ():
+                        pickle.dump(each, spool.file)
+                        spool.count += 1
+                spool.file.flush()
+            except OSError:
+                # The disk is full. Closing tries to write again.
+                with contextlib.suppress(OSError):
+                    failing.close()
+                return False
+            failing.pop_all()
+        self._spool = spool
+        return True
+
+    @property
+    def has_spool(self) -> bool:
+        """Whether ``send_spool`` must follow."""
+        return self._spool is not None
+
+    def send_spool(self, ask: Ask) -> None:
+        """Complete the copy of a pause."""
+        spool, self._spool, self.notes = self._spool, None, {}
+        if spool is None:
+            return
+        with spool.file:
+            if self._ask_notes(ask, spool.notes) != spool.notes:
+                raise FilesError('The copy of %s has changed, or its host has restarted'
+                                 % self.folder)
+            spool.file.seek(0)
+            for _request in range(spool.count):
+                ask(*pickle.load(spool.file))
+        self.notes = self._ask_notes(ask, spool.notes)
+
+    def discard(self) -> None:
+        """Drop the changes of a pause that has failed."""
+        if self._spool is not None:
+            self._spool.file.close()
+        self._spool = None

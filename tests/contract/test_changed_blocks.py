@@ -1,0 +1,369 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies of changed blocks, with a real kernel, ext4, rsync and data server. ROUNDS=1000 makes more of them."""
+
+from __future__ import annotations
+
+import ctypes
+import logging
+import mmap
+import multiprocessing
+import os
+import random
+import signal
+import sqlite3
+import sys
+import time
+import uuid
+from contextlib import ExitStack, contextmanager
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import patches, scrub, trace, tracker
+from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.block_sender import BlockSender
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import forced_command
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
+from lab.shell import run
+from lab.traced_disk import traced_disk
+
+pytestmark = pytest.mark.lab
+
+MB = 1 << 20
+SIZE = 16 * MB
+TARGET = HostRow("h2", address="10.0.0.2", ssh_host_key="ssh-ed25519 AAAA")
+COPY, MOVE = "0123456789ab", "0123456789ab-1"
+# Runs the forced command, and opens no connection.
+SSH = """#!/bin/sh
+while [ "$1" != 10.0.0.2 ]; do shift; done
+shift
+echo "$*" >> %s
+SSH_ORIGINAL_COMMAND="$*" exec %s %s %s h1
+"""
+
+
+class Pair:
+    """A host with the folder ``source``, and one with ``target``."""
+
+    def __init__(self, folder, disk, tracefs):
+        self.folder, self.tracefs, self.source, self.target = folder, tracefs, disk / "data", folder / "target"
+        for each in (self.source, self.target, folder / "transfer"):
+            each.mkdir()
+        self.name, self.since_ns, self.tracker, self.server = f"rflab-{uuid.uuid4().hex[:8]}", 0, None, None
+        self.boot_source()
+        self.boot_target()
+
+    def boot_source(self):
+        if self.tracker:
+            self.tracker.close()
+        self.tracker = tracker.Tracker(self.name, str(self.tracefs))
+        settings = SimpleNamespace(state_dir=str(self.folder), ssh_key_file="key", copy_kib_s=0)
+        self.transfer = SshTransfer(settings, BlockSender(self.tracker, HostFiles(str(self.folder)), logging.getLogger()))
+
+    def boot_target(self):
+        if self.server:
+            self.server.stop()
+        self.server = DataServer(str(self.folder / "transfer"), lambda *_request: str(self.target), None)
+        self.server.start()
+
+    def round(self, ident=COPY, **options):
+        """As data.sender.Sender.converge. Returns the bytes sent."""
+        began_ns = time.time_ns()
+        run("sync", "-f", str(self.source))
+        sent = self.transfer.copy(TARGET, ident, 0, str(self.source), self.since_ns, follows=True, **options)
+        self.since_ns = began_ns
+        return sent
+
+    def pause(self):
+        """Returns the commands that the other host has got meanwhile."""
+        (self.folder / "commands").write_text("")
+        self.transfer.copy(TARGET, COPY, 0, str(self.source), self.since_ns, limit_s=30, is_paused=True, syncs_later=True, follows=True)
+        return (self.folder / "commands").read_text().splitlines()
+
+    def sync(self):
+        self.transfer.sync(TARGET, COPY)
+
+    def copy(self):
+        self.round()
+        self.pause()
+        self.sync()
+
+    def way(self):
+        return self.transfer.way(str(self.source))
+
+
+def content(folder):
+    return {str(each.relative_to(folder)): (each.is_file() and hash(each.read_bytes()), each.stat().st_mode, each.stat().st_uid, each.stat().st_mtime_ns)
+            for each in folder.rglob("*")}
+
+
+def write(path, at, data=b"changed"):
+    with path.open("r+b") as file:
+        file.seek(at)
+        file.write(data)
+
+
+@pytest.fixture
+def new_pair(tmp_path, monkeypatch):
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/ssh").write_text(SSH % (tmp_path / "commands", sys.executable, forced_command.__file__, tmp_path / "transfer"))
+    (tmp_path / "bin/ssh").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+    with ExitStack() as stack:
+        def new(**disk):
+            pair = Pair(tmp_path, *stack.enter_context(traced_disk(tmp_path, **disk)))
+            stack.callback(lambda: (pair.tracker.close(), pair.server.stop()))
+            (pair.source / "db").mkdir()
+            (pair.source / "db/large").write_bytes(random.Random(1).randbytes(SIZE))
+            (pair.source / "small").write_text("small")
+            time.sleep(0.02)
+            pair.round()
+            return pair
+
+        yield new
+
+
+@pytest.fixture
+def pair(new_pair):
+    return new_pair()
+
+
+@pytest.mark.parametrize("disk", [{}, {"start": 4099}, {"options": "data=writeback,nodelalloc"}, {"make": ("mkfs.ext4", "-q", "-b", "1024")}],
+                         ids=["disk", "partition", "other options", "small blocks"])
+def test_a_pause_needs_no_network_and_a_round_sends_what_was_written(new_pair, disk):
+    pair = new_pair(**disk)
+    assert pair.way() == (True, "")
+    write(pair.source / "db/large", 5 * MB)
+    assert pair.round() < 20_000
+    write(pair.source / "db/large", 9 * MB)
+    assert pair.pause() == []
+    paused = content(pair.source)
+    write(pair.source / "db/large", 9 * MB, b"later")
+    pair.sync()
+    assert content(pair.target) == paused
+
+
+def test_rsync_does_not_read_a_followed_file_when_it_copies_others(pair):
+    write(pair.target / "db/large", 0, b"")
+    write(pair.source / "db/large", 9 * MB)
+    (pair.source / "small").write_text("other")
+    (pair.source / "db/new").write_text("new")
+    before = (pair.target / "db/large").stat().st_ctime_ns
+    assert pair.pause()
+    assert (pair.target / "db/large").stat().st_ctime_ns == before
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+def replace(path):
+    path.with_name("new").write_bytes(os.urandom(SIZE))
+    os.utime(path.with_name("new"), ns=(0, path.stat().st_mtime_ns))
+    path.with_name("new").rename(path)
+
+
+CHANGES = {
+    "deleted": lambda path: path.unlink(), "renamed": lambda path: path.rename(path.with_name("other")), "replaced": replace,
+    "folder renamed": lambda path: path.parent.rename(path.parent.with_name("other")), "chmod": lambda path: path.chmod(0o600),
+    "chown": lambda path: os.chown(path, 999, 999), "touched": lambda path: os.utime(path, ns=(0, 5)), "emptied": lambda path: os.truncate(path, 0),
+    "cut": lambda path: os.truncate(path, 3 * MB + 5), "grown": lambda path: os.truncate(path, 99 * MB + 5),
+    "cut and grown": lambda path: (os.truncate(path, 3 * MB + 5), os.truncate(path, SIZE)),
+    "linked": lambda path: (os.link(path, path.with_name("other")), write(path, 5)),
+    "now a folder": lambda path: (path.unlink(), path.mkdir()), "small file deleted": lambda path: (path.parent.parent / "small").unlink(),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_other_changes_than_writes_arrive(pair, change):
+    CHANGES[change](pair.source / "db/large")
+    if change != "linked":
+        pair.pause()
+        pair.sync()
+        assert content(pair.target) == content(pair.source)
+    pair.copy()
+    assert content(pair.target) == content(pair.source)
+
+
+def writer(path, kind):
+    chance, libc = random.Random(kind), ctypes.CDLL(None)
+    if kind == "sqlite":
+        db = sqlite3.connect(path, isolation_level=None)
+        db.executescript("pragma mmap_size=100000000; create table t as with recursive n(i) as (select 1 union all select i + 1 from n where i < 4000) "
+                         "select randomblob(3000) b from n")
+    else:
+        file = os.open(path, os.O_RDWR | (os.O_DIRECT if kind == "direct" else 0))
+        mapped, page = mmap.mmap(file, SIZE) if kind == "mapped" else None, mmap.mmap(-1, 16384)
+    while True:
+        time.sleep(0.005)
+        at, data = chance.randrange(SIZE - 70000), chance.randbytes(chance.randrange(1, 20000))
+        if kind == "sqlite":
+            db.execute("update t set b = ? where rowid = ?", (data[:3000], at % 4000))
+            continue
+        if kind == "mapped":
+            mapped[at:at + len(data)] = data
+        elif kind == "direct":
+            page[:] = chance.randbytes(16384)
+            os.pwrite(file, page, at // 16384 * 16384)
+        elif kind == "holes" and chance.random() < 0.5:
+            # Punch, zero, allocate, collapse, insert.
+            mode = chance.choice([3, 3, 16, 0, 8, 32])
+            libc.fallocate(file, mode, *map(ctypes.c_int64, (at // 4096 * 4096, 8192) if mode in (8, 32) else (at, len(data))))
+        elif kind == "truncated" and chance.random() < 0.2:
+            os.ftruncate(file, SIZE - at % MB)
+        else:
+            os.pwrite(file, data[:500] if kind == "appended" else data, {"truncated": SIZE - at % MB, "appended": os.fstat(file).st_size}.get(kind, at))
+        if chance.random() < 0.05:
+            os.fsync(file)
+
+
+@contextmanager
+def frozen(processes):
+    for each in processes:
+        os.kill(each.pid, signal.SIGSTOP)
+        os.waitid(os.P_PID, each.pid, os.WSTOPPED)
+    try:
+        yield
+    finally:
+        for each in processes:
+            os.kill(each.pid, signal.SIGCONT)
+
+
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+def test_each_copy_equals_its_source_at_the_pause(pair, monkeypatch):
+    # So that a false alarm of the scrub would show.
+    monkeypatch.setattr(scrub, "_DAY_S", 5.0)
+    monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
+    kinds, chance = ("buffered", "mapped", "direct", "holes", "truncated", "appended"), random.Random(1)
+    for kind in kinds:
+        (pair.source / kind).write_bytes(os.urandom(SIZE))
+    writers = [multiprocessing.get_context("fork").Process(target=writer, args=(pair.source / kind, kind), daemon=True) for kind in (*kinds, "sqlite")]
+    for each in writers:
+        each.start()
+    try:
+        for number in range(int(os.environ.get("ROUNDS", "12"))):
+            time.sleep(chance.random() / 3)
+            if number % 10 == 5:
+                chance.choice([pair.boot_source, pair.boot_target, lambda: switch_off(pair), lambda: write(pair.target / "mapped", 0)])()
+            pair.round()
+            with frozen(writers):
+                pair.pause()
+                paused = content(pair.source)
+            pair.sync()
+            assert content(pair.target) == paused, number
+            assert not pair.transfer.missed_write()
+        assert all(each.is_alive() for each in writers)
+    finally:
+        for each in writers:
+            each.kill()
+            each.join()
+
+
+def switch_off(pair):
+    for each in pair.tracefs.glob(f"instances/{pair.name}@*"):
+        (each / "tracing_on").write_text("0")
+
+
+def test_lost_events_end_a_pause_at_once_and_whole_files_are_compared(new_pair, monkeypatch):
+    monkeypatch.setattr(trace, "_BUFFER_KB", 1)
+    pair = new_pair()
+    with pair.tracker._lock, (pair.source / "db/large").open("r+b", buffering=0) as file:
+        for at in range(0, SIZE, 8192):
+            os.pwrite(file.fileno(), b"x", at)
+        os.fsync(file.fileno())
+    with pytest.raises(EngineError, match="more writes than could be followed"):
+        pair.pause()
+    pair.copy()
+    assert content(pair.target) == content(pair.source)
+    assert pair.way() == (False, "its disk has had more writes than could be followed")
+
+
+@pytest.mark.parametrize(("disk", "why"), [({"options": "data=journal"}, "did not report a test write"), ({"make": ("mkfs.ext2", "-q")}, "is ext2")])
+def test_a_disk_that_fails_the_test_is_compared(new_pair, disk, why):
+    pair = new_pair(**disk)
+    write(pair.source / "db/large", 5)
+    pair.copy()
+    assert content(pair.target) == content(pair.source)
+    assert not pair.way()[0] and why in pair.way()[1]
+    assert not list(pair.tracefs.glob(f"instances/{pair.name}@*"))
+
+
+def miss(pair, at):
+    with pair.tracker._lock:
+        write(pair.source / "db/large", at, b"missed")
+        run("sync", "-f", str(pair.source))
+        for each in pair.tracker._disks.values():
+            each.trace.read()
+
+
+def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch):
+    miss(pair, 15 * MB)
+    pair.copy()
+    assert content(pair.target) != content(pair.source)
+    now, hours = time.time(), iter(range(6, 25, 6))
+    with pytest.raises(EngineError, match="large lacks a write"):
+        for hour in hours:
+            monkeypatch.setattr(patches, "time", SimpleNamespace(time=lambda hour=hour: now + hour * 3600))
+            pair.copy()
+    assert hour == 24
+    pair.boot_source()
+    assert "db/large on h1 has lacked a write" in pair.transfer.missed_write().problem("h1", "/state").text
+    pair.since_ns = 1
+    pair.copy()
+    assert content(pair.target) == content(pair.source) and not pair.way()[0]
+
+
+@pytest.mark.parametrize("misses", [False, True])
+def test_a_move_compares_all_before_it_trusts_the_tracker(pair, misses):
+    pair.round(MOVE)
+    write(pair.source / "db/large", MB)
+    if misses:
+        miss(pair, 15 * MB)
+        with pytest.raises(EngineError, match="lacks a write"):
+            pair.round(MOVE)
+        return
+    pair.round(MOVE)
+    write(pair.source / "db/large", 2 * MB)
+    assert pair.round(MOVE, is_last=True) < 20_000
+    assert content(pair.target) == content(pair.source)
+
+
+@pytest.mark.parametrize("trouble", ["restart", "written", "link"])
+def test_the_changes_of_a_pause_are_not_applied_to_another_file(pair, trouble):
+    write(pair.source / "db/large", 5 * MB)
+    pair.pause()
+    if trouble == "restart":
+        pair.boot_target()
+    elif trouble == "written":
+        write(pair.target / "db/large", 0)
+    else:
+        (pair.target / "db").rename(pair.folder / "outside")
+        (pair.target / "db").symlink_to(pair.folder / "outside")
+    with pytest.raises(FilesError, match="has changed, or its host has restarted"):
+        pair.sync()
+    pair.since_ns = 1
+    pair.copy()
+    assert content(pair.target) == content(pair.source)
+
+
+@pytest.mark.parametrize("why", ["too many", "full disk"])
+def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, why):
+    if why == "too many":
+        monkeypatch.setattr(patches, "_SPOOL_BYTES", 100)
+    else:
+        monkeypatch.setattr(patches, "tempfile", SimpleNamespace(TemporaryFile=lambda dir: open("/dev/full", "w+b")))  # noqa: SIM115
+    write(pair.source / "db/large", 5 * MB)
+    assert [each.split()[-1] for each in pair.pause()] == ["blocks"]
+    assert content(pair.target) == content(pair.source)
+    pair.sync()
+
+
+def test_the_changes_of_a_failed_pause_are_dropped(pair):
+    write(pair.source / "db/large", 5 * MB, b"first")
+    pair.pause()
+    write(pair.source / "db/large", 5 * MB, b"second")
+    pair.round(syncs_later=True)
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
