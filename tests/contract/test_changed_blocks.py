@@ -232,7 +232,9 @@ def frozen(processes):
 
 
 @pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
-def test_each_copy_equals_its_source_at_the_pause(pair, monkeypatch):
+@pytest.mark.parametrize("options", ["defaults", "data=journal"])
+def test_each_copy_equals_its_source_at_the_pause(new_pair, monkeypatch, options):
+    pair = new_pair(options=options)
     # So that a false alarm of the scrub would show.
     monkeypatch.setattr(scrub, "_DAY_S", 5.0)
     monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
@@ -243,11 +245,13 @@ def test_each_copy_equals_its_source_at_the_pause(pair, monkeypatch):
     for each in writers:
         each.start()
     try:
-        for number in range(int(os.environ.get("ROUNDS", "12"))):
+        for number in range(int(os.environ.get("ROUNDS", "7"))):
             time.sleep(chance.random() / 3)
             if number % 10 == 5:
                 chance.choice([pair.boot_source, pair.boot_target, lambda: switch_off(pair), lambda: write(pair.target / "mapped", 0)])()
-            pair.round()
+            # rsync gives up on a file that shrinks in each of its tries.
+            with frozen([writers[kinds.index(each)] for each in ("holes", "truncated") if number % 10 in (0, 5, 6)]):
+                pair.round()
             with frozen(writers):
                 pair.pause()
                 paused = content(pair.source)
@@ -280,8 +284,10 @@ def test_lost_events_end_a_pause_at_once_and_whole_files_are_compared(new_pair, 
     assert pair.way() == (False, "its disk has had more writes than could be followed")
 
 
-@pytest.mark.parametrize(("disk", "why"), [({"options": "data=journal"}, "did not report a test write"), ({"make": ("mkfs.ext2", "-q")}, "is ext2")])
-def test_a_disk_that_fails_the_test_is_compared(new_pair, disk, why):
+@pytest.mark.parametrize(("disk", "why"), [({"start": 4099}, "did not report a test write"), ({"make": ("mkfs.ext2", "-q")}, "is ext2")])
+def test_a_disk_that_fails_the_test_is_compared(new_pair, monkeypatch, disk, why):
+    # As if the kernel counted sectors otherwise.
+    monkeypatch.setattr(trace, "_disk_of", lambda device, real=trace._disk_of: (real(device)[0], 0))
     pair = new_pair(**disk)
     write(pair.source / "db/large", 5)
     pair.copy()
@@ -309,7 +315,7 @@ def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch):
             pair.copy()
     assert hour == 24
     pair.boot_source()
-    assert "db/large on h1 has lacked a write" in pair.transfer.missed_write().problem("h1", "/state").text
+    assert "db/large has lacked a write" in pair.transfer.missed_write().problem("/state").text
     pair.since_ns = 1
     pair.copy()
     assert content(pair.target) == content(pair.source) and not pair.way()[0]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ..cluster.last_pass import LastPass
-from ..cluster.standby_copies import copies_of
+from ..cluster.standby_copies import BLOCKS, SNAPSHOT, copies_of
 from ..data.history.holds import point_id
 from ..data.history.points import BEFORE_DEPLOYMENT, RUN_MS
 from ..data.standby.controller import StandbyCopier
@@ -24,7 +24,7 @@ from ..runner.restore.present import Present
 from ..settings import Settings
 from ..store.interface import Store
 
-# Slower copies are only made on request.
+# Slower copies of whole files are only made on request.
 _QUICK_S = 10.0
 _ROW_S = 3.0
 # The longest wait without a request, and with one.
@@ -105,13 +105,16 @@ class FreshCopy:
         if obstacle := (yield from self._waiting.result(lambda: self._standby.why_no_copy(row))):
             return str(obstacle)
         took_s = self._standby.took_s.get(row.name, 0.0)
-        if took_s >= _QUICK_S and not is_forced:
+        copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
+        # Otherwise its time follows what was written, and that is what a rollback would lose.
+        if took_s >= _QUICK_S and not is_forced and all(
+                each.way not in (BLOCKS, SNAPSHOT) for each in copies.values()):
             return 'the last one took %d s. The option --copy waits for one' % took_s
         if self._present.is_stale(row):
             # The row is about to get the edited files, and a copy would then begin again.
             self._last_pass.look_again()
             yield from self._waiting.until(lambda: not self._present.is_stale(row), bool, _ROW_S)
-        limit_s = _FORCED_S if is_forced else _WAIT_S
+        limit_s = _FORCED_S if is_forced else max(_WAIT_S, 3 * took_s)
         with self._standby.refreshing(row) as refresh:
             def errors() -> dict[str, Exception | None]:
                 self._hurry('standby copies')

@@ -27,6 +27,20 @@ def test_a_rollback_finds_the_data_of_just_before(copy, took_s, restored):
     assert (shop.host.host_files.content[ROWS], running(shop.host)[WEB]) == (restored, "web:1")
 
 
+def test_a_copy_of_changed_blocks_is_made_however_long_the_last_one_took():
+    shop = Shop(None, RARE)
+    shop.host.transfer.follows = True
+    shop.host.host_files.write(ROWS, "second")
+    shop.fleet.run(910)
+    shop.host.watcher.standby.took_s.put("shop", 60)
+    shop.host.host_files.write(ROWS, "newest")
+    assert Command(shop, "web:2").run() == "done"
+    shop.host.host_files.write(ROWS, "ruined")
+    shop.fleet.run(60)
+    restore(shop.fleet, rollback=True, with_data=True)
+    assert shop.host.host_files.content[ROWS] == "newest"
+
+
 def test_without_a_forced_copy_nothing_is_deployed():
     shop = Shop(None)
     command = Command(shop, "web:2", "always")

@@ -30,15 +30,15 @@ class MissedWrite(NamedTuple):
     after: int
     found_at: int
 
-    def problem(self, host: str, state_dir: str) -> Problem:
+    def problem(self, state_dir: str) -> Problem:
         """It lasts until a person ends it, because restore points cannot be mended."""
         return Problem(
             kinds.WRITE_MISSED,
-            'a copy of %s on %s has lacked a write, so that host compares whole files now. Restore '
-            'points of its applications from between %s and %s may be damaged' % (
-                self.path, host, time_of(self.after), time_of(self.found_at)),
-            'Check the disks and the memory. To follow writes again, delete %s/%s.json there, and '
-            'restart ringfleet-watcher' % (state_dir, _RECORD), subject=host)
+            # Other hosts show only the start and the end of a long problem.
+            'restore points from %s to %s may be damaged: a copy of %s has lacked a write' % (
+                time_of(self.after), time_of(self.found_at), self.path),
+            'To follow writes again, delete %s/%s.json and restart ringfleet-watcher' % (
+                state_dir, _RECORD))
 
 
 class BlockSender:

@@ -82,7 +82,7 @@ class Trace:
                   if each.start <= offset < each.start + each.length]
         if not any(start <= place <= start + length - _PAGE
                    for start, length in self._backlog() for place in places):
-            raise Unsuitable('the kernel did not report a test write, as with data=journal')
+            raise Unsuitable('the kernel did not report a test write')
 
     def _backlog(self) -> Iterator[Range]:
         for _read in range(MOST_READS):

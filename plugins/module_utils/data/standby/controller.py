@@ -213,7 +213,7 @@ class StandbyCopier:
         now = self._clock.monotonic()
         found = [Problem(kinds.NO_BACKUP_HOST, 'application %s gets no copies and no restore points: %s' % (name, _NO_BACKUP), application=name)
                  for name, since in self._alone.items() if now - since >= _ALONE_S]
-        found += [missed.problem(self._host, self._settings.state_dir)] if (missed := self._sender.missed_write()) else []
+        found += [missed.problem(self._settings.state_dir)] if (missed := self._sender.missed_write()) else []
         return found + [Problem(kinds.VOLUME_LEFT_OUT, 'failovers and restore points of %s are incomplete: %s' % (each.name, why), application=each.name)
                         for each in self._last_pass.view.managed if (why := self._left_out.get(_with_containers(each)))]
 
