@@ -17,8 +17,8 @@ from dataclasses import dataclass
 from lab import hosts as lab_hosts
 
 from bench import (
-    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, growth, history, move,
-    proxy, release, replicas, sampling, scale, score, through, wal, watcher,
+    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, growth, history, large,
+    move, proxy, release, replicas, sampling, scale, score, through, wal, watcher,
 )
 
 
@@ -54,6 +54,7 @@ BENCHMARKS = {
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),
     "fencing": Benchmark(fencing.run, needs_hosts=True),
+    "large": Benchmark(large.run, needs_hosts=False),
     "wal": Benchmark(wal.run, needs_hosts=False),
 }
 

@@ -22,7 +22,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import patches, scrub, trace, tracker
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.block_sender import BlockSender
-from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import forced_command
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import channel, forced_command, patching
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
@@ -277,6 +277,8 @@ def test_lost_events_end_a_pause_at_once_and_whole_files_are_compared(new_pair, 
         for at in range(0, SIZE, 8192):
             os.pwrite(file.fileno(), b"x", at)
         os.fsync(file.fileno())
+    # The pause of another application, or for the other backup host, may notice it first.
+    pair.tracker.look(str(pair.source))
     with pytest.raises(EngineError, match="more writes than could be followed"):
         pair.pause()
     pair.copy()
@@ -287,13 +289,39 @@ def test_lost_events_end_a_pause_at_once_and_whole_files_are_compared(new_pair, 
 @pytest.mark.parametrize(("disk", "why"), [({"start": 4099}, "did not report a test write"), ({"make": ("mkfs.ext2", "-q")}, "is ext2")])
 def test_a_disk_that_fails_the_test_is_compared(new_pair, monkeypatch, disk, why):
     # As if the kernel counted sectors otherwise.
-    monkeypatch.setattr(trace, "_disk_of", lambda device, real=trace._disk_of: (real(device)[0], 0))
+    monkeypatch.setattr(trace, "_disk_of", lambda device, real=trace._disk_of: (real(device)[0], 0, False))
     pair = new_pair(**disk)
     write(pair.source / "db/large", 5)
     pair.copy()
     assert content(pair.target) == content(pair.source)
     assert not pair.way()[0] and why in pair.way()[1]
     assert not list(pair.tracefs.glob(f"instances/{pair.name}@*"))
+
+
+@pytest.mark.parametrize("is_stacked", [False, True])
+def test_on_a_stacked_device_a_write_without_an_end_counts_in_later_looks(new_pair, monkeypatch, is_stacked):
+    monkeypatch.setattr(trace, "_disk_of", lambda device, real=trace._disk_of: (*real(device)[:2], is_stacked))
+    pair = new_pair()
+    ends = pair.tracefs / f"instances/{pair.name}@{pair.source.stat().st_dev}/events/block/block_rq_complete/enable"
+    ends.write_text("0")
+    write(pair.source / "db/large", 0)
+    run("sync", str(pair.source / "db/large"))
+    ends.write_text("1")
+    first, second = (pair.tracker.look(str(pair.source))["db/large"] for _look in range(2))
+    assert bool(pair.tracker.changed(second, first.number)) == is_stacked
+
+
+@pytest.mark.parametrize("why", ["fragments", "capabilities"])
+def test_some_files_are_left_to_rsync(pair, monkeypatch, why):
+    if why == "fragments":
+        monkeypatch.setattr(tracker, "MOST", 0)
+    else:
+        os.setxattr(pair.source / "db/large", "security.capability", bytes.fromhex("0100000200040000" + "0" * 24))
+    for _copy in range(2):
+        os.utime(pair.source / "db/large")
+        pair.copy()
+    assert not pair.way()[0] and why in pair.way()[1]
+    assert os.listxattr(pair.target / "db/large") == os.listxattr(pair.source / "db/large")
 
 
 def miss(pair, at):
@@ -311,7 +339,7 @@ def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch):
     now, hours = time.time(), iter(range(6, 25, 6))
     with pytest.raises(EngineError, match="large lacks a write"):
         for hour in hours:
-            monkeypatch.setattr(patches, "time", SimpleNamespace(time=lambda hour=hour: now + hour * 3600))
+            monkeypatch.setattr(patches, "time", SimpleNamespace(time=lambda hour=hour: now + hour * 3600, monotonic=time.monotonic))
             pair.copy()
     assert hour == 24
     pair.boot_source()
@@ -321,18 +349,95 @@ def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch):
     assert content(pair.target) == content(pair.source) and not pair.way()[0]
 
 
-@pytest.mark.parametrize("misses", [False, True])
-def test_a_move_compares_all_before_it_trusts_the_tracker(pair, misses):
-    pair.round(MOVE)
-    write(pair.source / "db/large", MB)
-    if misses:
-        miss(pair, 15 * MB)
-        with pytest.raises(EngineError, match="lacks a write"):
-            pair.round(MOVE)
-        return
-    pair.round(MOVE)
+@contextmanager
+def around_rsync(pair, before=bool, after=bool):
+    """Within the first round of a new watcher."""
+    pair.boot_source()
+    real = pair.transfer._copy_files
+
+    def rsync(*arguments):
+        before()
+        sent = real(*arguments)
+        after()
+        return sent
+
+    pair.transfer._copy_files = rsync
+    yield
+    del pair.transfer._copy_files
+
+
+def test_a_move_compares_what_has_changed_during_its_first_round(pair):
+    with around_rsync(pair, after=lambda: miss(pair, 15 * MB)), pytest.raises(EngineError, match="lacks a write"):
+        pair.round(MOVE)
+
+
+def test_the_last_copy_of_a_move_sends_what_was_written(pair):
+    with around_rsync(pair, after=lambda: write(pair.source / "db/large", MB)):
+        pair.round(MOVE)
     write(pair.source / "db/large", 2 * MB)
-    assert pair.round(MOVE, is_last=True) < 20_000
+    assert pair.round(MOVE, is_last=True) < 40_000
+    assert content(pair.target) == content(pair.source)
+
+
+@pytest.mark.parametrize("ident", [COPY, MOVE])
+@pytest.mark.parametrize("aside", ["db/large", "db"])
+def test_a_file_that_is_put_aside_and_back_during_a_round_arrives(pair, ident, aside):
+    path, other = pair.source / aside, pair.source.parent / "aside"
+
+    def try_a_backup():
+        path.rename(other)
+        (pair.source / "db").mkdir(exist_ok=True)
+        (pair.source / "db/large").write_bytes(os.urandom(SIZE))
+
+    with around_rsync(pair, try_a_backup, lambda: (run("rm", "-r", str(path)), other.rename(path))):
+        pair.round(ident)
+    pair.round(ident, is_last=True)
+    assert content(pair.target) == content(pair.source) and not pair.transfer.missed_write()
+
+
+def test_a_disk_that_is_rolled_back_to_its_snapshot_arrives(new_pair):
+    pair = new_pair(size="128M")
+    disk, image, snapshot = str(pair.source.parent), pair.folder / "image", pair.folder / "snapshot"
+    device = run("findmnt", "-no", "SOURCE", disk).strip()
+    run("sh", "-c", 'fsfreeze -f "$0"; cp "$1" "$2"; fsfreeze -u "$0"', disk, str(image), str(snapshot))
+    write(pair.source / "db/large", 5 * MB, b"a failed upgrade")
+    pair.copy()
+    run("umount", disk)
+    run("dd", f"if={snapshot}", f"of={image}", "bs=1M", "conv=notrunc,fsync", "status=none")
+    run("blockdev", "--flushbufs", device)
+    run("mount", device, disk)
+    write(pair.source / "db/large", MB, b"runs again")
+    pair.copy()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_a_file_that_nobody_writes_is_not_sent_again(pair):
+    write(pair.source / "db/large", 0, os.urandom(SIZE))
+    pair.copy()
+    for _round in range(6):
+        for _look in range(60):
+            pair.tracker.look(str(pair.source))
+        assert pair.round() < MB
+
+
+def test_a_low_rate_keeps_the_connection(pair, monkeypatch):
+    monkeypatch.setattr(channel, "_IDLE_S", 2.0)
+    monkeypatch.setattr(patching, "_AWAKE_S", 0.2)
+    pair.transfer._settings.copy_kib_s = 300
+    write(pair.source / "db/large", 0, os.urandom(MB))
+    pair.round()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_names_stay_as_they_are(pair):
+    files = [pair.source / "db" / each for each in ("a\nb", "ends ", "- x", "#c", "\udcff\udcfe", "é'\"$", "cr\r", "[a]*")]
+    for each in files:
+        each.write_bytes(os.urandom(2 * MB))
+    pair.round()
+    for each in files:
+        write(each, 5)
+    pair.pause()
+    pair.sync()
     assert content(pair.target) == content(pair.source)
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import random
 import sys
 import time
@@ -48,6 +49,8 @@ def main() -> int:
     print(f"endure: seed {options.seed}", flush=True)
     engine.ensure()
     image = databases.ensure()
+    # Only such hosts follow the writes to large files.
+    os.environ.setdefault("LAB_DISKS", "1")
     for fleet in join(hosts.existing() or hosts.up(3)):
         fleet.each(lambda host: hosts.load(host.name, image))
         try:

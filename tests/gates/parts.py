@@ -145,7 +145,7 @@ SHARES = (
         _slow(_on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"), 14, ". migrations store ringadmin"),
     )),
     Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
-        _slow(_on_lab("streaming", "PostgreSQL's log survives power cuts, and is restored to a second", "tests/integration/streaming"), 10,
+        _slow(_on_lab("streaming", "PostgreSQL's log and changed blocks survive power cuts; restores to a second", "tests/integration/streaming"), 15,
               "data/blocks data/standby data/wal data/wal/replay moves/migration/data runner/restore"),
     )),
     Plan("share 10", setup=(_LAB, _FLEET), on_lab=(

@@ -22,6 +22,7 @@ PARSERS = {
     "module_utils/cli/deploy/changes.py": "Docker Compose",
     "module_utils/cli/timer.py": "systemd",
     "module_utils/data/history/restic.py": "restic",
+    "module_utils/data/blocks/trace.py": "the statistics of tracefs",
     "module_utils/data/transfer/data_server.py": "rsync's command line",
     "module_utils/data/transfer/forced_command.py": "ssh's command line",
     "module_utils/engine/connection.py": "Docker",

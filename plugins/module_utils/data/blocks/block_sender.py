@@ -21,6 +21,8 @@ from .tracker import Tracker
 
 _RECORD = 'missed-write'
 _MISSED = 'a write was missed on this host'
+# Only the rounds of one copy or move need the same Patches.
+_UNUSED_S = 6 * 3600.0
 
 
 class MissedWrite(NamedTuple):
@@ -59,12 +61,14 @@ class BlockSender:
         with self._lock:
             if self.missed:
                 return None
+            for key, each in list(self._patches.items()):
+                if time.monotonic() > each.used_at + _UNUSED_S:
+                    self._patches.pop(key).discard()
             known = self._patches.get((host, ident, number))
             if known is None or known.folder != folder:
-                self._patches = {key: each for key, each in self._patches.items()
-                                 if each.has_spool or os.path.isdir(each.folder)}
                 known = self._patches[host, ident, number] = Patches(
                     self._tracker, folder, self._note_missed)
+            known.used_at = time.monotonic()
             return known
 
     def spooled(self, host: str, ident: str) -> dict[int, Patches]:

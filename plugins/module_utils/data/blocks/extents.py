@@ -25,8 +25,8 @@ _FIEMAP, _SYNC_FIRST = 0xC020660B, 0x1
 _LAST, _UNKNOWN, _DELAYED, _UNWRITTEN, _MERGED = 0x1, 0x2, 0x4, 0x800, 0x1000
 _HEADER, _EXTENT = struct.Struct('QQIIII'), struct.Struct('QQQ16xI12x')
 _AT_ONCE = 512
-# Each is read in every pause, and stays in memory.
-_MOST = 50_000
+# Of all files of a host. Each is read in every pause, and takes 500 bytes of memory.
+MOST = 60_000
 
 
 class Unsuitable(FilesError):
@@ -41,14 +41,19 @@ class Extent(NamedTuple):
     length: int
 
 
-def extents_of(file: int) -> list[Extent]:
+def flush(file: int) -> None:
+    """Write the modified pages of a file to the disk, without waiting for the journal."""
+    fcntl.ioctl(file, _FIEMAP, _HEADER.pack(0, 1, _SYNC_FIRST, 0, 0, 0))
+
+
+def extents_of(file: int, most: int = MOST) -> list[Extent]:
     """All that holds data, in the order of the file. First writes its modified pages to the disk.
 
     :raises Unsuitable, OSError.
     """
     found: list[Extent] = []
     start, options = 0, _SYNC_FIRST
-    while len(found) <= _MOST:
+    while True:
         answer = bytearray(_HEADER.pack(start, 2**63 - start, options, 0, _AT_ONCE, 0))
         answer += bytes(_EXTENT.size * _AT_ONCE)
         fcntl.ioctl(file, _FIEMAP, answer)
@@ -60,9 +65,10 @@ def extents_of(file: int) -> list[Extent]:
             if not flags & (_UNKNOWN | _DELAYED | _UNWRITTEN):
                 found.append(Extent(offset, place, length))
             start = offset + length
+        if len(found) > most:
+            raise Unsuitable('the large files of its host have more than %d fragments' % MOST)
         if flags & _LAST:
             return found
-    raise Unsuitable('a file has more than %d fragments' % _MOST)
 
 
 def holes(extents: Sequence[Extent], size: int) -> list[Range]:

@@ -20,6 +20,8 @@ from .tracker import Look, identity_of
 
 # Bytes of one request.
 PART = 2 << 20
+# Half of the looks that chunks.py tells apart.
+_BEHIND = 64
 
 
 class Replaced(FilesError):
@@ -52,9 +54,10 @@ def first_note(look: Look, now: float) -> Note:
 
 
 def next_note(note: Note, look: Look, ranges: Sequence[Range], now: float) -> Note:
-    """The Note after a patch. It stays the same if nothing has changed."""
+    """The Note after a patch. It mostly stays the same if nothing has changed."""
     if not ranges and (note.size, note.modified_ns) == (look.size, look.modified_ns):
-        return note
+        # To the tracker, old changes seem later than they were.
+        return replace(note, number=look.number) if look.number > note.number + _BEHIND else note
     return replace(note, number=look.number, size=look.size, modified_ns=look.modified_ns,
                    unchecked=look.size, checked_at=note.checked_at if note.unchecked else now)
 

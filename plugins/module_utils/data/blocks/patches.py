@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import pickle
 import posixpath
 import tempfile
 import time
 from collections.abc import Callable, Collection, Iterator
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
 from typing import IO
 
 from ...errors import FilesError
@@ -47,18 +49,24 @@ class Patches:
         self.folder = folder
         self._missed = missed
         self._looks: dict[str, Look] = {}
+        # By file: the result of ``_above`` before rsync.
+        self._above: dict[str, list[int]] = {}
         # What the other host has, as of the last round.
         self.notes: dict[str, Note] = {}
         self._spool: _Spool | None = None
-        # Otherwise the other host has no Note, and need not be asked.
-        self.has_adopted = False
+        # The tracker's obstacle in the last round that could compare whole files.
+        self._obstacle = tracker.obstacle(folder)
+        self.used_at = time.monotonic()
 
     def begin(self, is_urgent: bool, is_paused: bool) -> bool:
         """Begin a round. Returns whether any file is followed."""
         self.discard()
-        obstacle = self._tracker.obstacle(self.folder)
         self._looks = (self._tracker.look if is_urgent else self._tracker.follow)(self.folder)
-        if is_paused and (now := self._tracker.obstacle(self.folder)) != obstacle:
+        now = self._tracker.obstacle(self.folder)
+        if not is_urgent:
+            self._obstacle = now
+            self._above = {name: _above(self.folder, name) or [] for name in self._looks}
+        if is_paused and now != self._obstacle:
             # The application must not wait for whole files that no round has compared.
             raise FilesError('The writes to %s are not followed any more: %s' % (self.folder, now))
         self.notes = self._continued(self.notes)
@@ -72,13 +80,13 @@ class Patches:
         answer = ask({'verb': 'notes', 'names': list(names)})[0]
         return {name: Note(**each) for name, each in answer['notes'].items()}
 
-    def send(self, ask: Ask, scrubs: bool, is_move: bool) -> None:
+    def send(self, ask: Ask, scrubs: bool) -> None:
         """Patch the files of which the other host has a Note. Afterwards, they are ``notes``."""
         self.notes = {}
         theirs = self._ask_notes(ask, self._looks)
         notes = self._continued(theirs)
         if scrubs:
-            notes = self._scrubbed(ask, notes, is_move)
+            notes = self._scrubbed(ask, notes)
         for name, note in notes.items():
             # rsync copies what is there now.
             with contextlib.suppress(Replaced):
@@ -95,42 +103,63 @@ class Patches:
         yield from data_of(self.folder, name, self._looks[name], ranges)
         yield end_of(name, self._looks[name], note)
 
-    def _scrubbed(self, ask: Ask, notes: dict[str, Note], is_move: bool) -> dict[str, Note]:
-        """Compare what is due, and look again. Returns the Notes that still count."""
-        notes, suspects, now = dict(notes), {}, time.time()
-        for name, note in notes.items():
-            # The target of a move gets the only data, so what has been written since its first
-            # round must prove the tracker.
-            is_whole = is_move and note.checked_at == note.sure_at and (
-                note.modified_ns != self._looks[name].modified_ns)
-            ranges, notes[name] = scrub.due(note, now, is_whole)
-            if ranges:
-                with contextlib.suppress(Replaced):
-                    suspects[name] = note, scrub.differing(
-                        self.folder, name, self._looks[name], ranges, ask)
-        if suspects:
+    def _scrubbed(self, ask: Ask, notes: dict[str, Note]) -> dict[str, Note]:
+        """Compare what is due. Returns the Notes that still count."""
+        due = {name: scrub.due(each, time.time()) for name, each in notes.items()}
+        for name in self._wrong(ask, notes, {name: each[0] for name, each in due.items()}):
+            self._alarm(name, notes[name])
+        return self._continued({name: each[1] for name, each in due.items()})
+
+    def _wrong(self, ask: Ask, notes: dict[str, Note], ranges: dict[str, list[Range]]) -> list[str]:
+        """Compare some ranges, and look again. Returns the files that differ where nothing has
+        changed since their Notes.
+        """
+        suspects = {}
+        for name in filter(ranges.get, ranges):
+            with contextlib.suppress(Replaced):
+                suspects[name] = scrub.differing(
+                    self.folder, name, self._looks[name], ranges[name], ask)
+        if any(ranges.values()):
             self._looks = self._tracker.look(self.folder)
-        notes = self._continued(notes)
-        for name, (note, starts) in suspects.items():
-            if name in notes and scrub.unexplained(
-                    starts, self._looks[name], self._changed(name, note)):
-                path = posixpath.join(self.folder, name)
-                self._missed(path, note.sure_at)
-                raise FilesError('The copy of %s lacks a write. It is compared whole next' % path)
-        return notes
+        # A file that was replaced only for a moment has not been compared.
+        self._looks = {name: each for name, each in self._looks.items()
+                       if name in suspects or not ranges.get(name)}
+        return [name for name, note in self._continued(notes).items() if scrub.unexplained(
+            suspects.get(name, ()), self._looks[name], self._changed(name, note))]
+
+    def _alarm(self, name: str, note: Note) -> None:
+        path = posixpath.join(self.folder, name)
+        self._missed(path, note.sure_at)
+        raise FilesError('The copy of %s lacks a write. It is compared whole next' % path)
 
     @property
     def can_adopt(self) -> bool:
         """Whether a followed file was left to rsync in this round."""
         return bool(self._looks.keys() - self.notes.keys())
 
-    def adopt(self, ask: Ask) -> None:
-        """rsync has made the other files equal. Later rounds patch them too."""
+    def adopt(self, ask: Ask, is_move: bool) -> None:
+        """rsync has copied the other files. Later rounds patch them too.
+
+        If a name has changed meanwhile, it may have read another file. Checksums tell. The target
+        of a move gets the only data, so there they must also prove the tracker.
+        """
         new = {name: first_note(each, time.time())
                for name, each in self._looks.items() if name not in self.notes}
-        self.has_adopted = True
-        ask({'verb': 'adopt', 'names': list(new), 'notes': [asdict(each) for each in new.values()]})
-        self.notes = self._ask_notes(ask, self._looks)
+        renamed = {name for name in new if _above(self.folder, name) != self._above.get(name)}
+        doubted = {name: [(0, each.size)] for name, each in new.items() if name in renamed or (
+            is_move and _modified_ns(self.folder, name) != each.modified_ns)}
+        # Until then, their notes belong to no stream.
+        self._give(ask, {name: replace(new[name], stream='') for name in doubted})
+        for name in self._wrong(ask, new, doubted):
+            if name not in renamed and _above(self.folder, name) == self._above.get(name):
+                self._alarm(name, new[name])
+            del new[name]
+        self._give(ask, self._continued(new))
+        self.notes = self._continued(self._ask_notes(ask, self._looks))
+
+    def _give(self, ask: Ask, notes: dict[str, Note]) -> None:
+        if notes:
+            ask({'verb': 'adopt', 'names': list(notes), 'notes': list(map(asdict, notes.values()))})
 
     def spool(self, folder: str) -> bool:
         """Instead of ``send``, keep the changes in a folder of this host for ``send_spool``.
@@ -169,7 +198,7 @@ class Patches:
         """Complete the copy of a pause."""
         spool, self._spool, self.notes = self._spool, None, {}
         if spool is None:
-            return
+            raise FilesError('The changes of %s have waited too long' % self.folder)
         with spool.file:
             if self._ask_notes(ask, spool.notes) != spool.notes:
                 raise FilesError('The copy of %s has changed, or its host has restarted'
@@ -184,3 +213,18 @@ class Patches:
         if self._spool is not None:
             self._spool.file.close()
         self._spool = None
+
+
+def _above(folder: str, name: str) -> list[int] | None:
+    """The last changes of the folders that lead to a file; None if one has gone."""
+    try:
+        return [os.lstat(Path(folder, each)).st_ctime_ns for each in Path(name).parents]
+    except OSError:
+        return None
+
+
+def _modified_ns(folder: str, name: str) -> int | None:
+    try:
+        return os.lstat(Path(folder, name)).st_mtime_ns
+    except OSError:
+        return None

@@ -20,16 +20,15 @@ from .tracker import Look
 _DAY_S = 86400.0
 
 
-def due(note: Note, now: float, is_whole: bool) -> tuple[list[Range], Note]:
-    """(what to compare now, the Note after that). Pure. :param is_whole: the whole file."""
+def due(note: Note, now: float) -> tuple[list[Range], Note]:
+    """(what to compare now, the Note after that). Pure."""
     share = abs(now - note.checked_at) / _DAY_S
-    length = note.size if is_whole else min(
-        note.unchecked, note.size if share >= 1 else int(note.size * share) // PART * PART)
+    length = min(note.unchecked, note.size if share >= 1 else int(note.size * share) // PART * PART)
     if not length:
         return [], note
     start = note.cursor if note.cursor < note.size else 0
     end = start + length + -length % CHUNK
-    note = replace(note, unchecked=max(0, note.unchecked - length), checked_at=now)
+    note = replace(note, unchecked=note.unchecked - length, checked_at=now)
     if end < note.size:
         return [(start, end - start)], replace(note, cursor=end)
     rest = min(start, (end - note.size) + -(end - note.size) % CHUNK)

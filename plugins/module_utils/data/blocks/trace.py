@@ -9,18 +9,18 @@ import contextlib
 import mmap
 import os
 import re
+import time
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
 from ...lib.files.mount_table import descriptor
+from .events import Events
 from .extents import Range, Unsuitable, extents_of
 
 # A frozen process may have asynchronous writes under way, so their ends are traced too. Disks
 # report requests, and the devices of LVM, LUKS and md report bios.
 _BEGUN, _ENDED = ('block_bio_queue',), ('block_rq_complete', 'block_bio_complete')
-_EVENT = re.compile(rb' (\d+) \+ (\d+) ')
 _LOST = re.compile(r'^(?:overrun|commit overrun|dropped events): (\d+)', re.MULTILINE)
-_SECTOR = 512
 # For each CPU. A megabyte holds about 15,000 events.
 _BUFFER_KB = min(8192, max(1024, 32768 // (os.cpu_count() or 1)))
 # Who cannot catch up with the events in so many reads gives up.
@@ -35,8 +35,9 @@ class Trace:
     """
 
     def __init__(self, instance: Path, device: int) -> None:
-        disk, self._start = _disk_of(device)
-        self._instance, self._rest, self._lost = instance, b'', 0
+        disk, start, is_stacked = _disk_of(device)
+        self._instance, self._lost = instance, 0
+        self.events = Events(start, is_stacked)
         self._switches = ['tracing_on', *map(_switch, (*_BEGUN, *_ENDED))]
         with contextlib.ExitStack() as opened:
             instance.mkdir()
@@ -93,16 +94,14 @@ class Trace:
 
     def read(self) -> tuple[set[Range], bool]:
         """Some written ranges, and whether the kernel may have more."""
-        parts, has_more = [self._rest], True
+        parts, has_more = [], True
         try:
             # The kernel returns a page at a time.
             for _part in range(256):
                 parts.append(os.read(self._pipe, 1 << 16))
         except BlockingIOError:
             has_more = False
-        text, _newline, self._rest = b''.join(parts).rpartition(b'\n')
-        return {((int(sector) - self._start) * _SECTOR, int(count) * _SECTOR)
-                for sector, count in set(_EVENT.findall(text))}, has_more
+        return self.events.add(b''.join(parts), time.monotonic()), has_more
 
     def has_lost(self) -> bool:
         """Whether events have been dropped since the last call. :raises Unsuitable: all are."""
@@ -118,13 +117,13 @@ def _switch(event: str) -> str:
     return 'events/block/%s/enable' % event
 
 
-def _disk_of(device: int) -> tuple[int, int]:
-    """The kernel's own number of the whole disk, and the device's first sector on it."""
+def _disk_of(device: int) -> tuple[int, int, bool]:
+    """The kernel's own number of the whole disk, and the arguments of Events."""
     folder, start = Path('/sys/dev/block/%d:%d' % (os.major(device), os.minor(device))), 0
     if (folder / 'partition').exists():
         folder, start = folder.resolve().parent, int((folder / 'start').read_text())
     major, minor = map(int, (folder / 'dev').read_text().split(':'))
-    return major << 20 | minor, start
+    return major << 20 | minor, start, not (folder / 'mq').exists()
 
 
 def _write_buffered(file: int, offset: int) -> None:

@@ -30,13 +30,13 @@ from ...lib.files.changes import SKIP_NOT_DATA
 from ...lib.files.mount_table import mount_of, mounts
 from ...lib.files.no_links import found, regular
 from .chunks import Chunks
-from .extents import Range, Unsuitable, extents_of, holes
+from .extents import MOST, Extent, Range, Unsuitable, extents_of, flush, holes
 from .trace import MOST_READS, Trace
 
 # Each followed file costs time in every pause, so smaller ones count only while they change.
 _LARGE = ('(', '-size', '+64M', '-o', '-size', '+1M', '-mtime', '-1', ')')
 # Of one folder.
-_MOST_FILES, _MOST_BYTES = 2000, 256 << 30
+_MOST_FILES, _MOST_BYTES = 500, 256 << 30
 # FS_IOC_GETFLAGS and FS_IOC_GETVERSION. With FS_JOURNAL_DATA_FL or FS_DAX_FL, a write does not go
 # to its block at once, or without an event.
 _FLAGS, _GENERATION, _UNSEEN = 0x80086601, 0x80087601, 0x4000 | 0x2000000
@@ -94,6 +94,11 @@ class _Disk:
     def read(self) -> bool:
         """Returns whether the kernel may have more."""
         ranges, has_more = self.trace.read()
+        self.mark(ranges)
+        return has_more
+
+    def mark(self, ranges: Iterable[Range]) -> None:
+        """Ranges of the device have changed."""
         for place, length in ranges:
             index = bisect.bisect_left(self._places, place + length) - 1
             while index >= 0 and self._reach[index] > place:
@@ -101,7 +106,6 @@ class _Disk:
                 low, high = max(place, begin), min(place + length, begin + size)
                 chunks.mark(start + low - begin, high - low)
                 index -= 1
-        return has_more
 
 
 class Tracker:
@@ -144,6 +148,12 @@ class Tracker:
             self._index()
 
     def _look(self, path: str, sizes: dict[str, int] | None) -> dict[str, Look]:
+        # Before the lock: the pause of another application must not wait for these pages, and
+        # their events must be read meanwhile. The map reports any error.
+        for name in list(self._folders.get(path, _Folder()).files):
+            with contextlib.suppress(FilesError), regular(path, name) as file:
+                if file is not None:
+                    flush(file)
         with self._lock:
             folder = self._folders.setdefault(path, _Folder())
             folder.used_at, names = time.monotonic(), list(folder.files)
@@ -152,9 +162,11 @@ class Tracker:
                 folder.obstacle = 'it has too many large files' if len(names) < len(sizes) else ''
             before, statuses = self._maps(), {}
             former, folder.files = folder.files, {}
+            left = MOST - sum(len(extents) for _stream, extents in self._maps())
             for name in names:
                 try:
-                    statuses[name] = self._map(path, folder, name, former.get(name))
+                    statuses[name] = self._map(path, folder, name, former.get(name), left)
+                    left -= len(folder.files[name].chunks.extents) if name in folder.files else 0
                 except FilesError as exc:
                     folder.obstacle = str(exc)
             if self._maps() != before or len(folder.files) < len(names):
@@ -162,19 +174,22 @@ class Tracker:
             # After the maps, for which modified pages were written.
             for device in {each.device for each in folder.files.values()}:
                 self._catch_up(device)
-            return {name: Look(each.stream, each.chunks.end_look(), each.identity, each.chunks.size,
-                               statuses[name], holes(each.chunks.extents, each.chunks.size),
-                               each.chunks)
-                    for name, each in folder.files.items()}
+            looks = {name: Look(each.stream, each.chunks.end_look(), each.identity,
+                                each.chunks.size, statuses[name],
+                                holes(each.chunks.extents, each.chunks.size), each.chunks)
+                     for name, each in folder.files.items()}
+            for disk in self._disks.values():
+                disk.mark(disk.trace.events.under_way())
+            return looks
 
-    def _map(self, path: str, folder: _Folder, name: str, known: _File | None) -> int:
-        """Add a file to its _Folder. Returns its time of modification."""
+    def _map(self, path: str, folder: _Folder, name: str, known: _File | None, most: int) -> int:
+        """Add a file to its _Folder. Returns its time of modification. :param most: extents."""
         with regular(path, name) as file:
             if file is None:
                 return 0
             device = os.fstat(file).st_dev
             self._trace(device, file, path, name)
-            identity, extents = identity_of(file), extents_of(file)
+            identity, extents = identity_of(file), extents_of(file, most)
             status = os.fstat(file)
         if known is None or known.identity != identity:
             known = _File(device, identity, Chunks(extents, status.st_size))
@@ -239,7 +254,7 @@ class Tracker:
                 folder.files, folder.obstacle = left, why
         self._index()
 
-    def _maps(self) -> list[tuple[str, object]]:
+    def _maps(self) -> list[tuple[str, list[Extent]]]:
         return [(each.stream, each.chunks.extents)
                 for folder in self._folders.values() for each in folder.files.values()]
 
@@ -298,9 +313,14 @@ def identity_of(file: int) -> object:
         raise Unsuitable('a file has hard links')
     if int.from_bytes(fcntl.ioctl(file, _FLAGS, bytes(8))[:4], sys.byteorder) & _UNSEEN:
         raise Unsuitable('a file has the attribute j or x of chattr')
-    return (status.st_dev, status.st_ino, fcntl.ioctl(file, _GENERATION, bytes(8)), mount_of(file),
-            status.st_mode, status.st_uid, status.st_gid,
-            {name: os.getxattr(file, name) for name in os.listxattr(file)})
+    attributes = {name: os.getxattr(file, name) for name in os.listxattr(file)}
+    if 'security.capability' in attributes:
+        raise Unsuitable('a file has capabilities, which a patch would remove')
+    # The id of a mount is used again, but this folder is new whenever the file system is mounted.
+    link = '/sys/dev/block/%d:%d' % (os.major(status.st_dev), os.minor(status.st_dev))
+    mounted = os.stat('/sys/fs/ext4/' + posixpath.basename(os.readlink(link))).st_ino
+    return (status.st_dev, status.st_ino, fcntl.ioctl(file, _GENERATION, bytes(8)), mounted,
+            status.st_mode, status.st_uid, status.st_gid, attributes)
 
 
 def _large_files(folder: str) -> dict[str, int]:

@@ -57,9 +57,7 @@ class Channel:
             return _receive(ssh.stdout.fileno(), self._silent_s)
         except (OSError, ValueError) as exc:
             self._process = None
-            ssh.kill()
-            errors = ssh.communicate()[1].decode('utf-8', 'replace')
-            raise refusal(self._host, errors, 255) from exc
+            raise refusal(self._host, _end(ssh), 255) from exc
 
     def interrupt(self) -> None:
         """Let all requests fail at once. Only this method is for other threads."""
@@ -71,8 +69,17 @@ class Channel:
         """End the connection."""
         self.interrupt()
         if self._process:
-            self._process.communicate()
+            _end(self._process)
         self._process = None
+
+
+def _end(ssh: Any) -> str:
+    """Returns its errors. A shared connection may keep its pipes open for much longer."""
+    with ssh:
+        ssh.kill()
+        ssh.wait()
+        os.set_blocking(ssh.stderr.fileno(), False)
+        return str((ssh.stderr.read() or b'').decode('utf-8', 'replace'))
 
 
 def serve(source: int, target: int, answer: Callable[[dict[str, Any], bytes], Message]) -> None:

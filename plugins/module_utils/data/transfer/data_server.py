@@ -124,9 +124,10 @@ class DataServer(UnixServer):
 
     def _patch(self, path, files, finish):
         def answer(request, data):
-            if request['verb'] != 'end':
+            if request['verb'] == 'end':
+                finish()
+            elif request['verb'] != 'wait':
                 return self._patched.answer(path, request, data)
-            finish()
             return {}, b''
 
         channel.serve(files[0], files[1], answer)

@@ -14,6 +14,8 @@ from .channel import Channel, Message
 
 # For the disk of the other host. ssh notices a dead host much sooner.
 _SILENT_S = 3600.0
+# The other host ends a connection that is idle for a minute.
+_AWAKE_S = 20.0
 
 
 class Patching:
@@ -44,10 +46,8 @@ class Patching:
 
     def ask(self, request: dict[str, Any], data: bytes = b'') -> Message:
         """As Channel.ask. :raises TransferTimeout: the time is over."""
-        if self._kib_s:
-            allowed_at = min(self._began + self.sent / 1024 / self._kib_s, self._ends_at)
-            time.sleep(max(0.0, allowed_at - time.monotonic()))
         try:
+            self._keep_rate()
             self._check_time()
             answer = self._channel.ask(request, data)
         except EngineError:
@@ -56,6 +56,14 @@ class Patching:
         self.sent += len(data)
         self._progress(self.sent)
         return answer
+
+    def _keep_rate(self) -> None:
+        if self._kib_s:
+            allowed_at = min(self._began + self.sent / 1024 / self._kib_s, self._ends_at)
+            while allowed_at - time.monotonic() > _AWAKE_S:
+                time.sleep(_AWAKE_S)
+                self._channel.ask({'verb': 'wait'})
+            time.sleep(max(0.0, allowed_at - time.monotonic()))
 
     def _check_time(self) -> None:
         if time.monotonic() >= self._ends_at:

@@ -136,15 +136,16 @@ class SshTransfer:
             if is_paused and syncs_later and patches.spool(self._settings.state_dir):
                 return rsync(patches.notes)
             sent = 0
-            if patches.has_adopted:
+            # Before a first round, the other host has nothing. And only rsync tells the reasons of a refusal apart.
+            if since_ns:
                 with session() as patching:
-                    # As in moves/migration/copy_data.py, only the id of a move has a hyphen.
-                    patches.send(patching.ask, not is_urgent, '-' in move)
+                    patches.send(patching.ask, not is_urgent)
                 sent = patching.sent
             sent += rsync(patches.notes)
             if patches.can_adopt and not is_urgent:
                 with session() as patching:
-                    patches.adopt(patching.ask)
+                    # As in moves/migration/copy_data.py, only the id of a move has a hyphen.
+                    patches.adopt(patching.ask, '-' in move)
             return sent
         except FilesError as exc:
             raise EngineError('Data could not be copied to %s: %s' % (row.host, exc)) from exc

@@ -10,6 +10,7 @@ import random
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import scrub
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.chunks import CHUNK, Chunks
+from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.events import Events
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.extents import Extent, holes, remapped
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.patch import PART, Note, outside
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.patched import PatchedFiles
@@ -66,11 +67,20 @@ def test_the_scrub_compares_everything_in_about_a_day_and_then_rests(period_s, c
     note, seen, now = Note("a", 1, size, 0, 0, 0, 0, size, cursor), set(), 0
     while now < 1.1 * 86400 + period_s:
         now += period_s
-        ranges, note = scrub.due(note, now, False)
+        ranges, note = scrub.due(note, now)
         assert all(start % CHUNK == 0 and start + length <= size for start, length in ranges)
         seen |= chunks_in(ranges)
     assert seen == chunks_in([(0, size)])
-    assert scrub.due(note, now + 86400, False) == ([], note)
+    assert scrub.due(note, now + 86400) == ([], note)
+
+
+def test_the_end_of_a_split_write_stands_for_all_of_it():
+    events, whole = Events(100, True), {(0, 64 * 512)}
+    assert events.add(b"block_bio_queue: 253,0 WS 100 + 64 [mariadbd]\nblock_bio_comp", 0) == events.under_way() == whole
+    assert events.add(b"lete: 253,0 WS 156 + 8 [0]\n", 1) == whole and not events.under_way()
+    events.add(b"block_bio_queue: 253,0 WS 100 + 64 [mariadbd]\n", 2)
+    assert events.add(b"", 31) == set() and events.under_way() == whole
+    assert events.add(b"", 33) == events.under_way() == set()
 
 
 def test_a_patch_stays_in_its_folder(tmp_path):

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Databases under load are copied by their changed blocks, lose their host, and pass their own checks. POWER_CUTS says how often."""
+
+import os
+import random
+import time
+
+import pytest
+
+from integration.counted_postgres import Database
+from integration.loaded_mariadb import MariaDB
+
+LABELS = {"ringfleet.standby": "10s", "ringfleet.standby.failover": "fast"}
+CUTS = range(int(os.environ.get("POWER_CUTS", "1")))
+
+
+def wait_for_patches(database, number):
+    """Wait until both folders of both backup hosts have been patched, and then for a random moment of the next copy."""
+    seen = {}
+
+    def are_patched():
+        for each in database.host.call("standby.info")["copies"]:
+            if (each["name"], each["way"], each["obstacle"], each["usable"]) == (database.name, "changed blocks", "", True):
+                folders = seen.setdefault(each["host"], [""])
+                folders += [each["folder"]] * (folders[-1] != each["folder"])
+        return len(seen) == 2 and all(len(each) > 4 for each in seen.values())
+
+    database.fleet.until(are_patched, "four copies of changed blocks", 600)
+    time.sleep(random.Random(number).uniform(0, 12))
+
+
+@pytest.fixture(scope="class")
+def postgres(fleet):
+    with Database(fleet, fleet[3], 15433).running(LABELS, "-c", "shared_buffers=16MB", "-c", "max_wal_size=64MB", "-c", "min_wal_size=32MB") as made:
+        made.run("pgbench", "-qi", "-s", "6")
+        yield made
+
+
+@pytest.fixture(scope="class")
+def mariadb(fleet):
+    with MariaDB(fleet, fleet[1]).running(LABELS) as made:
+        made.grow_to(200)
+        yield made
+
+
+class TestPostgres:
+    @pytest.mark.parametrize("number", CUTS)
+    def test_its_copy_is_sound(self, postgres, number):
+        before = int(postgres.sql("select count(*) from pgbench_history"))
+        with postgres.client("pgbench", "-n", "-R", "50", "-T", "900"):
+            wait_for_patches(postgres, number)
+            with postgres.power_cut():
+                postgres.wait_for_failover()
+        postgres.run("pg_amcheck", "--install-missing", "--heapallindexed", "--all")
+        assert postgres.sql(f"select (select sum(abalance) from pgbench_accounts) = sum(delta) and count(*) > {before} from pgbench_history") == "t"
+
+
+class TestMariaDB:
+    @pytest.mark.parametrize("number", CUTS)
+    def test_its_copy_is_sound(self, mariadb, number):
+        before = int(mariadb.sql("select count(*) from ticks"))
+        mariadb.start_writing()
+        wait_for_patches(mariadb, number)
+        with mariadb.power_cut():
+            mariadb.wait_for_failover()
+        assert [each.split()[-1] for each in mariadb.sql("check table orders, ticks extended").splitlines()] == ["OK", "OK"]
+        assert mariadb.sql(f"select (select sum(n) from orders) = 10 * count(*) and count(*) > {before} from ticks") == "1"
