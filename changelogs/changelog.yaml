@@ -1458,6 +1458,8 @@ releases:
           container had written over 50 files, or after a recovery by ``start.sh``.
         - If the clock was set back while no backup host answered, the stream of PostgreSQL's
           log looked current.
+        - A move that a restart of the watcher had interrupted could miss a write through
+          mmap.
       minor_changes:
         - The pauses of periodic copies take at most 2 % of the time, with any period.
           ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
@@ -1467,8 +1469,13 @@ releases:
         - '``history`` is faster with thousands of deployments.'
         - Deployments of large images are faster. The watcher runs ``docker diff``
           only for containers into which files were copied.
+        - On ext4, copies and moves read and send only the changed blocks of large
+          files. ``ringfleet copies`` names the way of each application. The protocol
+          is new, so upgrade all hosts together.
+        - The copy before a deployment is no longer skipped for the size of such data.
         - PostgreSQL's log is sent when it is written, not every 0.1 s.
-      release_summary: Large databases are no longer frozen in vain.
+      release_summary: On ext4, the pause of a copy and the downtime of a move follow
+        what was written.
     fragments:
       - 2.2.0.yml
     release_date: '2027-01-08'

@@ -26,9 +26,10 @@ from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer impor
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
+from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.changes import MARGIN_NS
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
-from lab.shell import run
+from lab.shell import run, wait_for
 from lab.traced_disk import traced_disk
 
 pytestmark = pytest.mark.lab
@@ -101,6 +102,11 @@ def content(folder):
             for each in folder.rglob("*")}
 
 
+def settle():
+    """Younger changes of other files count as uncertain."""
+    time.sleep(MARGIN_NS / 1e9)
+
+
 def write(path, at, data=b"changed"):
     with path.open("r+b") as file:
         file.seek(at)
@@ -137,6 +143,7 @@ def pair(new_pair):
 def test_a_pause_needs_no_network_and_a_round_sends_what_was_written(new_pair, disk):
     pair = new_pair(**disk)
     assert pair.way() == (True, "")
+    settle()
     write(pair.source / "db/large", 5 * MB)
     assert pair.round() < 20_000
     write(pair.source / "db/large", 9 * MB)
@@ -155,6 +162,16 @@ def test_rsync_does_not_read_a_followed_file_when_it_copies_others(pair):
     before = (pair.target / "db/large").stat().st_ctime_ns
     assert pair.pause()
     assert (pair.target / "db/large").stat().st_ctime_ns == before
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_a_pause_finds_new_names_after_a_small_step_of_the_clock(pair):
+    settle()
+    pair.round()
+    (pair.source / "db/new").write_text("new")
+    pair.since_ns = time.time_ns() + 900_000_000
+    pair.pause()
     pair.sync()
     assert content(pair.target) == content(pair.source)
 
@@ -371,6 +388,23 @@ def test_a_move_compares_what_has_changed_during_its_first_round(pair):
         pair.round(MOVE)
 
 
+def test_a_missed_write_ends_other_moves(pair):
+    pair.round(MOVE)
+    pair.transfer._blocks._note_missed("/other", 0)
+    with pytest.raises(EngineError, match="a write was missed"):
+        pair.round(MOVE, is_last=True)
+    pair.round(MOVE + "0")
+
+
+def test_half_of_a_patch_has_arrived_too(pair):
+    arrivals = []
+    pair.server._arrived = lambda _move, path: arrivals.append(path)
+    write(pair.source / "db/large", 0)
+    with pytest.raises(ZeroDivisionError):
+        pair.round(MOVE, progress=lambda sent: sent and 1 / 0)
+    wait_for("the arrival", lambda: arrivals, 30)
+
+
 def test_the_last_copy_of_a_move_sends_what_was_written(pair):
     with around_rsync(pair, after=lambda: write(pair.source / "db/large", MB)):
         pair.round(MOVE)
@@ -460,13 +494,17 @@ def test_the_changes_of_a_pause_are_not_applied_to_another_file(pair, trouble):
 
 
 @pytest.mark.parametrize("why", ["too many", "full disk"])
-def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, why):
+@pytest.mark.parametrize("clock_was_set", [False, True])
+def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, why, clock_was_set):
+    settle()
+    pair.round()
+    pair.since_ns *= not clock_was_set
     if why == "too many":
         monkeypatch.setattr(patches, "_SPOOL_BYTES", 100)
     else:
-        monkeypatch.setattr(patches, "tempfile", SimpleNamespace(TemporaryFile=lambda dir: open("/dev/full", "w+b")))  # noqa: SIM115
+        monkeypatch.setattr(patches, "tempfile", SimpleNamespace(TemporaryFile=lambda dir: open("/dev/full", "w+b")))
     write(pair.source / "db/large", 5 * MB)
-    assert [each.split()[-1] for each in pair.pause()] == ["blocks"]
+    assert [each.split()[-1] for each in pair.pause()] == ["blocks", *["./"] * clock_was_set]
     assert content(pair.target) == content(pair.source)
     pair.sync()
 

@@ -163,9 +163,9 @@ class StandbyCopies(FromDict):
         now = self.hosts.get(host)
         return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
 
-    def doubted(self, at):
-        """The same after their host has found that it misses writes. Earlier ones count as changed: any file in their folders may once have been patched."""
-        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) if each.taken_at <= at else each for host, each in self.hosts.items()})
+    def doubted(self):
+        """The same after their source has missed a write. All count as changed: any file in their folders may once have been patched."""
+        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) for host, each in self.hosts.items()})
 
     def marked_unreplayable(self, host, copy, failure):
         """The same after the replay onto a StandbyCopy on a host has failed."""

@@ -25,6 +25,11 @@ _MISSED = 'a write was missed on this host'
 _UNUSED_S = 6 * 3600.0
 
 
+def is_move(ident: str) -> bool:
+    """As in moves/migration/copy_data.py: only the id of a move has a hyphen."""
+    return '-' in ident
+
+
 class MissedWrite(NamedTuple):
     """A copy of a file has lacked a write from between two wall-clock milliseconds."""
 
@@ -57,8 +62,10 @@ class BlockSender:
         self.missed = MissedWrite(*known) if known else None
 
     def patches(self, host: str, ident: str, number: int, folder: str) -> Patches | None:
-        """None if nothing may be patched any more."""
+        """None if nothing may be patched any more. :raises FilesError: a move has been."""
         with self._lock:
+            if self.missed and is_move(ident) and (host, ident, number) in self._patches:
+                raise FilesError(_MISSED)
             if self.missed:
                 return None
             for key, each in list(self._patches.items()):
@@ -82,7 +89,7 @@ class BlockSender:
         folder = os.path.realpath(folder)
         if self.missed:
             return False, _MISSED
-        return self._tracker.knows(folder), self._tracker.obstacle(folder)
+        return self._tracker.way(folder)
 
     def _note_missed(self, path: str, sure_at: float) -> None:
         self.missed = MissedWrite(path, int(sure_at * 1000), int(time.time() * 1000))

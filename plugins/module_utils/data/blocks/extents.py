@@ -47,17 +47,17 @@ def flush(file: int) -> None:
 
 
 def extents_of(file: int, most: int = MOST) -> list[Extent]:
-    """All that holds data, in the order of the file. First writes its modified pages to the disk.
+    """All that holds data, in the order of the file. Call ``flush`` first.
 
     :raises Unsuitable, OSError.
     """
     found: list[Extent] = []
-    start, options = 0, _SYNC_FIRST
+    start = 0
     while True:
-        answer = bytearray(_HEADER.pack(start, 2**63 - start, options, 0, _AT_ONCE, 0))
+        answer = bytearray(_HEADER.pack(start, 2**63 - start, 0, 0, _AT_ONCE, 0))
         answer += bytes(_EXTENT.size * _AT_ONCE)
         fcntl.ioctl(file, _FIEMAP, answer)
-        flags, options, count = _LAST, 0, _HEADER.unpack_from(answer)[3]
+        flags, count = _LAST, _HEADER.unpack_from(answer)[3]
         for offset, place, length, flags in _EXTENT.iter_unpack(
                 answer[_HEADER.size:_HEADER.size + count * _EXTENT.size]):
             if flags & ~(_LAST | _UNKNOWN | _DELAYED | _UNWRITTEN | _MERGED):

@@ -51,25 +51,28 @@ class Patches:
         self._looks: dict[str, Look] = {}
         # By file: the result of ``_above`` before rsync.
         self._above: dict[str, list[int]] = {}
-        # What the other host has, as of the last round.
+        # The files that this round has brought up to date, or has in its spool. rsync may leave
+        # out no others. And those of the round before.
         self.notes: dict[str, Note] = {}
+        self.former: dict[str, Note] = {}
         self._spool: _Spool | None = None
         # The tracker's obstacle in the last round that could compare whole files.
-        self._obstacle = tracker.obstacle(folder)
+        self._obstacle = tracker.way(folder)[1]
         self.used_at = time.monotonic()
 
     def begin(self, is_urgent: bool, is_paused: bool) -> bool:
         """Begin a round. Returns whether any file is followed."""
         self.discard()
+        former, self.former, self.notes = self.notes, {}, {}
         self._looks = (self._tracker.look if is_urgent else self._tracker.follow)(self.folder)
-        now = self._tracker.obstacle(self.folder)
+        now = self._tracker.way(self.folder)[1]
         if not is_urgent:
             self._obstacle = now
             self._above = {name: _above(self.folder, name) or [] for name in self._looks}
         if is_paused and now != self._obstacle:
             # The application must not wait for whole files that no round has compared.
             raise FilesError('The writes to %s are not followed any more: %s' % (self.folder, now))
-        self.notes = self._continued(self.notes)
+        self.former = self._continued(former)
         return bool(self._looks)
 
     def _continued(self, notes: dict[str, Note]) -> dict[str, Note]:
@@ -82,7 +85,6 @@ class Patches:
 
     def send(self, ask: Ask, scrubs: bool) -> None:
         """Patch the files of which the other host has a Note. Afterwards, they are ``notes``."""
-        self.notes = {}
         theirs = self._ask_notes(ask, self._looks)
         notes = self._continued(theirs)
         if scrubs:
@@ -161,22 +163,23 @@ class Patches:
         if notes:
             ask({'verb': 'adopt', 'names': list(notes), 'notes': list(map(asdict, notes.values()))})
 
-    def spool(self, folder: str) -> bool:
+    def spool(self, folder: str, check_time: Callable[[], None]) -> bool:
         """Instead of ``send``, keep the changes in a folder of this host for ``send_spool``.
 
-        Returns False, and keeps nothing, if they are too many.
+        Returns False, and keeps nothing, if they are too many. :param check_time: may raise.
         """
-        changed = {name: self._changed(name, each) for name, each in self.notes.items()}
+        changed = {name: self._changed(name, each) for name, each in self.former.items()}
         if not changed or _SPOOL_BYTES < sum(
                 length for ranges in changed.values() for _start, length in ranges):
             return False
         with contextlib.ExitStack() as failing:
             try:
                 file = failing.enter_context(tempfile.TemporaryFile(dir=folder))
-                spool = _Spool(file, self.notes)
-                for name, note in self.notes.items():
+                spool = _Spool(file, self.former)
+                for name, note in self.former.items():
                     after = next_note(note, self._looks[name], changed[name], time.time())
                     for each in self._requests(name, changed[name], after) if after != note else ():
+                        check_time()
                         pickle.dump(each, spool.file)
                         spool.count += 1
                 spool.file.flush()
@@ -186,7 +189,7 @@ class Patches:
                     failing.close()
                 return False
             failing.pop_all()
-        self._spool = spool
+        self._spool, self.notes = spool, self.former
         return True
 
     @property

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ...lib.files.mount_table import descriptor
 from .events import Events
-from .extents import Range, Unsuitable, extents_of
+from .extents import Range, Unsuitable, extents_of, flush
 
 # A frozen process may have asynchronous writes under way, so their ends are traced too. Disks
 # report requests, and the devices of LVM, LUKS and md report bios.
@@ -79,6 +79,7 @@ class Trace:
             (self._instance / _switch(name)).write_text(str(int(name in events)))
 
     def _expect(self, file: int, offset: int) -> None:
+        flush(file)
         places = [each.place + offset - each.start for each in extents_of(file)
                   if each.start <= offset < each.start + each.length]
         if not any(start <= place <= start + length - _PAGE

@@ -133,13 +133,11 @@ class Tracker:
         with self._lock:
             return look.chunks.since(number, look.size)
 
-    def knows(self, folder: str) -> bool:
-        """Whether it follows any file in a folder."""
-        return bool(self._folders.get(folder, _Folder()).files)
-
-    def obstacle(self, folder: str) -> str:
-        """Why a large file in a folder is not followed, or ''."""
-        return self._folders.get(folder, _Folder()).obstacle
+    def way(self, folder: str) -> tuple[bool, str]:
+        """(whether it follows any file in a folder, why it does not follow a large one or '')."""
+        with self._lock:
+            known = self._folders.get(folder, _Folder())
+            return bool(known.files), known.obstacle
 
     def close(self) -> None:
         """Forget all files, and end all tracing."""
@@ -148,17 +146,16 @@ class Tracker:
             self._index()
 
     def _look(self, path: str, sizes: dict[str, int] | None) -> dict[str, Look]:
-        # Before the lock: the pause of another application must not wait for these pages, and
-        # their events must be read meanwhile. The map reports any error.
-        for name in list(self._folders.get(path, _Folder()).files):
-            with contextlib.suppress(FilesError), regular(path, name) as file:
-                if file is not None:
-                    flush(file)
+        with self._lock:
+            names = _within_limits(sizes) if sizes is not None else list(
+                self._folders.get(path, _Folder()).files)
+        # Without the lock: the pause of another application must not wait for these pages, and
+        # their events must be read meanwhile.
+        failures = {name: _flush(path, name) for name in names}
         with self._lock:
             folder = self._folders.setdefault(path, _Folder())
-            folder.used_at, names = time.monotonic(), list(folder.files)
+            folder.used_at = time.monotonic()
             if sizes is not None:
-                names = _within_limits(sizes)
                 folder.obstacle = 'it has too many large files' if len(names) < len(sizes) else ''
             before, statuses = self._maps(), {}
             former, folder.files = folder.files, {}
@@ -166,6 +163,8 @@ class Tracker:
             for name in names:
                 try:
                     statuses[name] = self._map(path, folder, name, former.get(name), left)
+                    if failures[name] and folder.files.pop(name, None):
+                        raise Unsuitable(failures[name])
                     left -= len(folder.files[name].chunks.extents) if name in folder.files else 0
                 except FilesError as exc:
                     folder.obstacle = str(exc)
@@ -321,6 +320,18 @@ def identity_of(file: int) -> object:
     mounted = os.stat('/sys/fs/ext4/' + posixpath.basename(os.readlink(link))).st_ino
     return (status.st_dev, status.st_ino, fcntl.ioctl(file, _GENERATION, bytes(8)), mounted,
             status.st_mode, status.st_uid, status.st_gid, attributes)
+
+
+def _flush(folder: str, name: str) -> str:
+    """Returns why that has failed, or ''."""
+    try:
+        with regular(folder, name) as file:
+            if file is None:
+                return 'a file has just been renamed'
+            flush(file)
+    except FilesError as exc:
+        return str(exc)
+    return ''
 
 
 def _large_files(folder: str) -> dict[str, int]:

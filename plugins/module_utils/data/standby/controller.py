@@ -245,6 +245,7 @@ class StandbyCopier:
             is_ours = view.statuses.get(workload.name) == OURS and row is not None
             # The reconciler reports why a specification is not stored.
             if is_ours and row.spec_hash and standby_s(workload.labels) and not self._why_not_yet(workload, row):
+                self._doubt(row)
                 keys.update(self._due_key(row, backup) for backup in backups)
                 wanted.extend([(workload, row)] if not row.move else ())
         self._due.retain(keys)
@@ -375,7 +376,6 @@ class StandbyCopier:
 
     def _request(self, workload, row):
         """The creation request of a workload. :raises MoveRefused: its data must not replace the copies, or it has none."""
-        self._doubt(row)
         copies = copies_of(self._store, row.name)
         spec = kept(self._store, self._key, row.name, row.spec_hash)
         if copies.is_forced and workload.state in UP:
@@ -393,14 +393,15 @@ class StandbyCopier:
         return spec.request
 
     def _doubt(self, row):
-        """Once after this host has missed a write: keep failovers from the copies that may lack one, and have all their folders compared."""
-        if missed := self._unhandled_miss(row):
-            change_copies(self._store, row.name, lambda copies: copies.doubted(missed.found_at))
-            self._filled.put(row.name, {_DOUBTED: missed.found_at})
+        """Once after this host has missed a write: keep failovers from the copies that may lack one, and have all their folders compared.
 
-    def _unhandled_miss(self, row):
+        Returns the MissedWrite, or None.
+        """
         missed = self._sender.missed_write()
-        return missed if missed and self._filled.entries().get(row.name, {}).get(_DOUBTED) != missed.found_at else None
+        if missed and self._filled.entries().get(row.name, {}).get(_DOUBTED) != missed.found_at:
+            change_copies(self._store, row.name, StandbyCopies.doubted)
+            self._filled.put(row.name, {_DOUBTED: missed.found_at})
+        return missed
 
     def _reject(self, seen, copy):
         """Let no failover start a StandbyCopy unasked. :param seen: the WorkloadRow of the containers that have other data."""
@@ -458,7 +459,7 @@ class StandbyCopier:
 
     def _copy(self, shipments, workload, row, request):
         """Make the copies. An error of one backup closes only its Shipment."""
-        containers, offset = self._workloads.inspect(workload.id), offset_ms(self._clock)
+        missed, containers, offset = self._doubt(row), self._workloads.inspect(workload.id), offset_ms(self._clock)
         data = [each for _number, each in copied_data(request)]
         expected = self._workloads.data.size(data, containers)
         if not copies_of(self._store, row.name).hosts:
@@ -471,7 +472,7 @@ class StandbyCopier:
         self._to_all(shipments, lambda each: self._copy_project(each.backup, row, project))
         with self._quiescer.commands(containers), self._quiescer.snapshots(row.name) as take_snapshots:
             saved_at = self._quiescer.saved_at(containers, data, asks=any(each.is_asked for each in shipments))
-            since_ns = self._copy_while_running(shipments, row, request, containers, expected)
+            since_ns = self._copy_while_running(shipments, row, request, containers, expected, missed)
             if not any(each.is_open for each in shipments):
                 return
             with self._pause_gate.closed(row.name), self._pausing:
@@ -517,12 +518,10 @@ class StandbyCopier:
             self._filled.drop(row.name)
             raise Interrupted('the application was changed meanwhile')
         # Not the time of the pause: a mapped page that was dirty then can change without a new time.
-        self._note_filled(row, {each.slot: since_ns or _EVER_NS for each in done})
+        self._note_filled(row, {each.slot: since_ns or _EVER_NS for each in done}, missed)
         # The data may have grown during the copy.
         size = self._workloads.data.size(data, containers)
         is_followed, obstacle = self._sender.way(self._sender.changed(copied_data(request), containers, 0).values())
-        if self._unhandled_miss(row):
-            raise Interrupted('this host has missed a write meanwhile')
         # It may also have been emptied. Until it is recorded, the new copy does not replace the last one.
         verdict = self._check(self._ledger.check_content(row.name, row.instance, containers, size), row.name)
         generation = self._ledger.advance(row.name)
@@ -569,7 +568,7 @@ class StandbyCopier:
         except EngineError as exc:
             self._log.info('application %s: its project folder was not copied to %s: %s', row.name, backup.host, exc)
 
-    def _copy_while_running(self, shipments, row, request, containers, size):
+    def _copy_while_running(self, shipments, row, request, containers, size, missed):
         """Copy the data until little is left for the pause. Returns when the last round began, in nanoseconds since the epoch."""
         # When each folder received its last copy, if that is known.
         doubted = {each.slot: _EVER_NS for each in shipments if self._must_compare(row, each.slot)}
@@ -591,14 +590,17 @@ class StandbyCopier:
         began_ns, last_s = sender.converge(FOR_A_COPY, send)
         compared = [each.slot for each in shipments if each.is_open and each.slot in doubted]
         # With its time, because a power cut before the copy is complete may leave right times on wrong bytes.
-        self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}})
+        self._note_filled(row, {**dict.fromkeys(compared, began_ns), **{slot + _COMPARED: True for slot in compared}}, missed)
         return self._trial.after(shipments, row, lambda since_ns: sender.changed(copied_data(request), containers, since_ns), began_ns, last_s)
 
     def _must_compare(self, row, slot):
         """Whether an older version may have damaged the folder "backup/slot", and a comparison of all contents would now heal it."""
         return slot + _COMPARED not in self._filled.entries().get(row.name, {})
 
-    def _note_filled(self, row, entries):
+    def _note_filled(self, row, entries, missed):
+        """:param missed: the result of ``_doubt`` when the copy began."""
+        if self._sender.missed_write() != missed:
+            raise Interrupted('this host has missed a write meanwhile')
         if entries:
             self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **entries})
 

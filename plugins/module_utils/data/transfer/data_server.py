@@ -123,7 +123,10 @@ class DataServer(UnixServer):
         return status
 
     def _patch(self, path, files, finish):
+        verbs = set()
+
         def answer(request, data):
+            verbs.add(request['verb'])
             if request['verb'] == 'end':
                 finish()
             elif request['verb'] != 'wait':
@@ -131,6 +134,9 @@ class DataServer(UnixServer):
             return {}, b''
 
         channel.serve(files[0], files[1], answer)
+        if 'end' not in verbs:
+            # As after a failed rsync. Otherwise a move would take half of a patch for the write of a stranger.
+            finish()
         return 0
 
     def _finish(self, host, move, path, is_unsynced):

@@ -48,10 +48,10 @@ class Patching:
         """As Channel.ask. :raises TransferTimeout: the time is over."""
         try:
             self._keep_rate()
-            self._check_time()
+            check_time(self._host, self._ends_at)
             answer = self._channel.ask(request, data)
         except EngineError:
-            self._check_time()
+            check_time(self._host, self._ends_at)
             raise
         self.sent += len(data)
         self._progress(self.sent)
@@ -65,6 +65,8 @@ class Patching:
                 self._channel.ask({'verb': 'wait'})
             time.sleep(max(0.0, allowed_at - time.monotonic()))
 
-    def _check_time(self) -> None:
-        if time.monotonic() >= self._ends_at:
-            raise TransferTimeout('Data could not be copied to %s: it took too long' % self._host)
+
+def check_time(host: str, ends_at: float | None) -> None:
+    """:raises TransferTimeout: a monotonic second has passed."""
+    if ends_at is not None and time.monotonic() >= ends_at:
+        raise TransferTimeout('Data could not be copied to %s: it took too long' % host)

@@ -23,14 +23,15 @@ from functools import partial
 from urllib.parse import quote
 
 from ...errors import EngineError, FilesError, SameSource, TransferTimeout
-from ...lib.files.changes import QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
+from ...lib.files.changes import MARGIN_NS, QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
 from ...rpc import envelope
+from ..blocks.block_sender import is_move
 from .channel import Channel
 from .holes import sparse_files
 from .local_copies import LocalCopies
-from .patching import Patching
+from .patching import Patching, check_time
 from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
@@ -129,23 +130,22 @@ class SshTransfer:
         is_urgent = bool(is_paused or limit_s is not None or is_last and since_ns)
         session = partial(self._session, row, move, number, path, syncs_later, progress, ends_at)
         rsync = partial(self._copy_files, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent)
-        patches = self._blocks.patches(row.host, move, number, path) if self._blocks and follows and original == path and os.path.isdir(path) else None
         try:
+            patches = self._blocks.patches(row.host, move, number, path) if self._blocks and follows and original == path and os.path.isdir(path) else None
             if patches is None or not patches.begin(is_urgent, is_paused and syncs_later):
                 return rsync(())
-            if is_paused and syncs_later and patches.spool(self._settings.state_dir):
+            if is_paused and syncs_later and patches.spool(self._settings.state_dir, partial(check_time, row.host, ends_at)):
                 return rsync(patches.notes)
             sent = 0
             # Before a first round, the other host has nothing. And only rsync tells the reasons of a refusal apart.
-            if since_ns:
+            if since_ns or patches.former:
                 with session() as patching:
                     patches.send(patching.ask, not is_urgent)
                 sent = patching.sent
             sent += rsync(patches.notes)
             if patches.can_adopt and not is_urgent:
                 with session() as patching:
-                    # As in moves/migration/copy_data.py, only the id of a move has a hyphen.
-                    patches.adopt(patching.ask, '-' in move)
+                    patches.adopt(patching.ask, is_move(move))
             return sent
         except FilesError as exc:
             raise EngineError('Data could not be copied to %s: %s' % (row.host, exc)) from exc
@@ -161,6 +161,8 @@ class SshTransfer:
 
     def _copy_files(self, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent, patched):
         """The part of ``copy`` that rsync does. :param patched: the relative paths of the files that it leaves alone."""
+        if is_paused and since_ns and patched and self._has_changed_only(path, patched, since_ns - MARGIN_NS, ends_at):
+            return 0
         with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified, \
                 tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as excluded:
             # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
@@ -184,10 +186,7 @@ class SshTransfer:
                 return sent + _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
             if since_ns:
                 _list_modified(original, since_ns, modified, ends_at)
-            has_others = not _lists_only(modified.name, patched)
-            if is_paused and since_ns and patched and not has_others and os.stat(path).st_ctime_ns < since_ns:
-                return sent
-            sent += _send_listed(send, modified.name) if has_others else 0
+            sent += 0 if _lists_only(modified.name, patched) else _send_listed(send, modified.name)
             if is_paused and sent and is_only_overwritten(path, since_ns - 1):
                 return sent
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
@@ -198,6 +197,12 @@ class SshTransfer:
                     send('--exclude=*')
                     return sent + _sent(statistics)
             return sent + _sent(send('--delete'))
+
+    def _has_changed_only(self, folder, names, since_ns, ends_at):
+        """Whether nothing in a folder has changed since a time, except for some files."""
+        with tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
+            _list_modified(folder, since_ns, modified, ends_at)
+            return os.stat(folder).st_ctime_ns < since_ns and _lists_only(modified.name, names)
 
     def sync(self, row, move):
         """Return when all that ``copy`` has sent with ``syncs_later`` is on the disk of the target. :raises EngineError: it may not be."""
@@ -294,8 +299,7 @@ class SshTransfer:
                 break
         if status in (0, _VANISHED):
             return text
-        if _is_over(ends_at):
-            raise TransferTimeout('Data could not be copied to %s: it took too long' % row.host)
+        check_time(row.host, ends_at)
         if SameSource.CODE in output:
             raise SameSource(output)
         raise EngineError('Data could not be copied to %s: %s' % (row.host, _failure('rsync', status, output)))

@@ -18,7 +18,7 @@ from ..clock import STEP_MS
 QUICK = 50_000
 # By so much the time of a change may be too early: some file systems count whole seconds, and a
 # small step of the clock is not noticed.
-_MARGIN_NS = 10**9 + STEP_MS * 10**6
+MARGIN_NS = 10**9 + STEP_MS * 10**6
 # What "find" prints for each entry.
 _MATCH, _OTHER = b'\1', b'\2'
 _NAMES = [word for name in NOT_DATA for word in ('-o', '-name', name)]
@@ -46,7 +46,7 @@ def is_only_overwritten(folder: str, at_ns: int) -> bool:
     and that ``changed_after`` finds each file that was written. False with hard links, and with
     more than QUICK files. Arguments and errors as for ``has_changes``.
     """
-    is_recent = ['(', *changed_after(at_ns - _MARGIN_NS), ')']
+    is_recent = ['(', *changed_after(at_ns - MARGIN_NS), ')']
     is_found = ['(', '-type', 'f', '(', *changed_after(at_ns), ')', ')']
     is_linked = ['-type', 'f', '-links', '+1']
     return search(folder, [*is_recent, '!', *is_found, '-o', *is_linked], QUICK) is False

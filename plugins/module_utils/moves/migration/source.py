@@ -184,7 +184,9 @@ class Source:
 
         try:
             # A second write to a mapped page leaves the times as they are, so each round compares what has changed since the one before.
-            self._sender.converge(FOR_A_MOVE, lambda since_ns: self._copier.copy(plan, request, since_ns, same_clock=False), begin)
+            self._sender.converge(FOR_A_MOVE, lambda since_ns: self._copier.copy(plan, request, since_ns, same_clock=False), begin,
+                                  # What an interrupted try has sent may differ without showing it, so all of it is compared.
+                                  since_ns=int(state_machine.COPYING in move.source_times))
         except (EngineError, FilesError) as exc:
             self._abort(plan, row, move, copy, str(exc))
             return

@@ -59,6 +59,17 @@ def test_no_failover_starts_a_copy_that_may_lack_it_until_both_folders_are_compa
     assert [each for each in problems if "may be damaged" in each] == problems != []
 
 
+@pytest.mark.parametrize("trouble", ["deployment", "clock"])
+def test_the_copies_are_in_doubt_at_once(fleet, trouble):
+    host = fleet["h1"]
+    if trouble == "deployment":
+        host.watcher.standby._is_suspended = lambda _name: True
+    host.transfer.refuses = True
+    host.transfer.missed = MissedWrite("/volume/table", 0, 1 if trouble == "clock" else host.clock.wall())
+    fleet.run(6)
+    assert reasons(fleet) == {"it may lack a write"}
+
+
 def test_a_copy_that_is_under_way_does_not_count(fleet):
     transfer = fleet["h1"].transfer
     before = {each["folder"] for each in fleet["h2"].call("standby.info")["copies"]}

@@ -276,7 +276,7 @@ PAUSED_CHANGES = {
 @pytest.fixture
 def copy_in_a_pause(transfer: SshTransfer, source: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., bool]:
     """Copies the source, calls a function, writes to a file and copies again, which must be exact. Returns whether that has compared all files."""
-    monkeypatch.setattr(changes, "_MARGIN_NS", 0)
+    monkeypatch.setattr(changes, "MARGIN_NS", 0)
     (source / "mail/new").mkdir(parents=True)
     (source / "mail/new/1").write_text("hello", encoding="utf-8")
     os.setxattr(source / "mail/new/1", "user.a", b"1")
@@ -289,7 +289,7 @@ def copy_in_a_pause(transfer: SshTransfer, source: Path, monkeypatch: pytest.Mon
         change(source)
         since_ns = time.time_ns() if is_stamped_early else began_ns
         if is_stamped_early:
-            monkeypatch.setattr(changes, "_MARGIN_NS", since_ns - began_ns)
+            monkeypatch.setattr(changes, "MARGIN_NS", since_ns - began_ns)
             time.sleep(0.02)
         (source / "rows").write_text("row 2", encoding="utf-8")
         commands, run = [], transfer._rsync

@@ -116,13 +116,22 @@ def test_the_last_copy_takes_only_the_changes_unless_the_clock_was_set(ring, h1,
     move.source()
     since_ns = (move.record.source_times['copying data'] + min(0, jump_ms)) * 10 ** 6
     assert h1.others.transfer.copy.call_args_list[1:] == [call(ring.of('h2'), move.id, 0, ANY, since_ns, progress=ANY, limit_s=None, is_last=is_partial,
-                                                               is_paused=False, syncs_later=False, original='')]
+                                                               is_paused=False, syncs_later=False, follows=True, original='')]
+
+
+def test_a_copy_that_was_interrupted_compares_all_content(ring, h1):
+    move = ring.run(data=True).ask().replan(data_size=100 * MIB).until('created')
+    h1.others.transfer.copy.side_effect = [KeyboardInterrupt, 0]
+    with pytest.raises(KeyboardInterrupt):
+        move.source()
+    move.source()
+    assert [each.args[4] for each in h1.others.transfer.copy.call_args_list] == [0, 1]
 
 
 def test_data_that_was_not_copied_before_the_stop_is_copied_completely(ring, h1):
     move = ring.run(data=True).ask().until('stopped')
     h1.others.transfer.copy.assert_called_once_with(ring.of('h2'), move.id, 0, ANY, 0, progress=ANY, limit_s=None, is_last=False, is_paused=False,
-                                                    syncs_later=False, original='')
+                                                    syncs_later=False, follows=True, original='')
 
 
 @pytest.mark.parametrize('exclusive', [False, True])
