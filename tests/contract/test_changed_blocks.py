@@ -349,9 +349,13 @@ def miss(pair, at):
             each.trace.read()
 
 
-def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch):
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_missed_write_is_found_within_a_day_and_mended(pair, monkeypatch, restarts):
     miss(pair, 15 * MB)
     pair.copy()
+    if restarts:
+        pair.boot_target()
+        pair.copy()
     assert content(pair.target) != content(pair.source)
     now, hours = time.time(), iter(range(6, 25, 6))
     with pytest.raises(EngineError, match="large lacks a write"):
@@ -493,7 +497,7 @@ def test_the_changes_of_a_pause_are_not_applied_to_another_file(pair, trouble):
     assert content(pair.target) == content(pair.source)
 
 
-@pytest.mark.parametrize("why", ["too many", "full disk"])
+@pytest.mark.parametrize("why", ["too many", "little room", "full disk"])
 @pytest.mark.parametrize("clock_was_set", [False, True])
 def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, why, clock_was_set):
     settle()
@@ -501,6 +505,8 @@ def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, 
     pair.since_ns *= not clock_was_set
     if why == "too many":
         monkeypatch.setattr(patches, "_SPOOL_BYTES", 100)
+    elif why == "little room":
+        monkeypatch.setattr(patches, "_LEAST_FREE", 1 << 40)
     else:
         monkeypatch.setattr(patches, "tempfile", SimpleNamespace(TemporaryFile=lambda dir: open("/dev/full", "w+b")))
     write(pair.source / "db/large", 5 * MB)

@@ -19,8 +19,8 @@ _UNDER_WAY_S, _MOST = 30.0, 50_000
 class Events:
     """``now`` is a monotonic second. :param start: the first sector of the device on its disk.
 
-    :param is_stacked: it passes its writes on to other devices, and may report their ends only in
-        part: LVM and LUKS name the tail of a split write, and NVMe multipath one of merged writes.
+    :param is_stacked: it passes its writes on to other devices, and may report their ends in
+        part: LVM and LUKS name only the tail of a write that they have split.
     """
 
     def __init__(self, start: int, is_stacked: bool) -> None:

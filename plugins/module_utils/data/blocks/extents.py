@@ -11,6 +11,7 @@ from __future__ import annotations
 import bisect
 import fcntl
 import itertools
+import os
 import struct
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
@@ -53,8 +54,9 @@ def extents_of(file: int, most: int = MOST) -> list[Extent]:
     """
     found: list[Extent] = []
     start = 0
-    while True:
-        answer = bytearray(_HEADER.pack(start, 2**63 - start, 0, 0, _AT_ONCE, 0))
+    # Not beyond the end: before Linux 6.16, a map can cache extents that are being truncated.
+    while (length := os.fstat(file).st_size - start) > 0:
+        answer = bytearray(_HEADER.pack(start, length, 0, 0, _AT_ONCE, 0))
         answer += bytes(_EXTENT.size * _AT_ONCE)
         fcntl.ioctl(file, _FIEMAP, answer)
         flags, count = _LAST, _HEADER.unpack_from(answer)[3]
@@ -68,7 +70,8 @@ def extents_of(file: int, most: int = MOST) -> list[Extent]:
         if len(found) > most:
             raise Unsuitable('the large files of its host have more than %d fragments' % MOST)
         if flags & _LAST:
-            return found
+            break
+    return found
 
 
 def holes(extents: Sequence[Extent], size: int) -> list[Range]:

@@ -16,7 +16,7 @@ from ...lib.files.no_links import regular
 from ..transfer.channel import Message
 from .chunks import CHUNK
 from .extents import Range
-from .tracker import Look, identity_of
+from .tracker import RECENT_DAYS, Look, identity_of
 
 # Bytes of one request.
 PART = 2 << 20
@@ -49,8 +49,12 @@ class Note:
 
 
 def first_note(look: Look, now: float) -> Note:
-    """The Note of a file that was compared whole after a Look."""
-    return Note(look.stream, look.number, look.size, look.modified_ns, now, now, now)
+    """The Note of a file that rsync has copied after a Look. It may have skipped an unchanged one
+    whose former patches the scrub has not compared.
+    """
+    is_recent = look.modified_ns / 1e9 > now - RECENT_DAYS * 86400
+    return Note(look.stream, look.number, look.size, look.modified_ns, now, now, now,
+                look.size if is_recent else 0)
 
 
 def next_note(note: Note, look: Look, ranges: Sequence[Range], now: float) -> Note:

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import IO
 
 from ...errors import FilesError
+from ...lib.files.disk import Room, room
 from ..transfer.channel import Message
 from . import scrub
 from .extents import Range
@@ -27,6 +28,8 @@ from .tracker import Look, Tracker
 Ask = Callable[..., Message]
 # More changes than this are sent during the pause.
 _SPOOL_BYTES = 128 << 20
+# So are all if the application may need the room itself.
+_LEAST_FREE = 1 << 30
 
 
 @dataclass
@@ -163,8 +166,9 @@ class Patches:
         if notes:
             ask({'verb': 'adopt', 'names': list(notes), 'notes': list(map(asdict, notes.values()))})
 
-    def spool(self, folder: str, check_time: Callable[[], None]) -> bool:
-        """Instead of ``send``, keep the changes in a folder of this host for ``send_spool``.
+    def spool(self, check_time: Callable[[], None]) -> bool:
+        """Instead of ``send``, keep the changes for ``send_spool`` in a file without a name. It is
+        on the disk of the data, which may be the only encrypted one.
 
         Returns False, and keeps nothing, if they are too many. :param check_time: may raise.
         """
@@ -172,9 +176,11 @@ class Patches:
         if not changed or _SPOOL_BYTES < sum(
                 length for ranges in changed.values() for _start, length in ranges):
             return False
+        if (room(self.folder) or Room(0, 0, 0)).free < _LEAST_FREE:
+            return False
         with contextlib.ExitStack() as failing:
             try:
-                file = failing.enter_context(tempfile.TemporaryFile(dir=folder))
+                file = failing.enter_context(tempfile.TemporaryFile(dir=self.folder))
                 spool = _Spool(file, self.former)
                 for name, note in self.former.items():
                     after = next_note(note, self._looks[name], changed[name], time.time())

@@ -28,7 +28,8 @@ def due(note: Note, now: float) -> tuple[list[Range], Note]:
         return [], note
     start = note.cursor if note.cursor < note.size else 0
     end = start + length + -length % CHUNK
-    note = replace(note, unchecked=note.unchecked - length, checked_at=now)
+    note = replace(note, unchecked=note.unchecked - length,
+                   checked_at=now - max(0.0, min(1.0, share) - length / note.size) * _DAY_S)
     if end < note.size:
         return [(start, end - start)], replace(note, cursor=end)
     rest = min(start, (end - note.size) + -(end - note.size) % CHUNK)

@@ -33,8 +33,10 @@ from .chunks import Chunks
 from .extents import MOST, Extent, Range, Unsuitable, extents_of, flush, holes
 from .trace import MOST_READS, Trace
 
-# Each followed file costs time in every pause, so smaller ones count only while they change.
-_LARGE = ('(', '-size', '+64M', '-o', '-size', '+1M', '-mtime', '-1', ')')
+# Each followed file costs time in every pause, so smaller ones count only while they change, and
+# until the scrub has had time for them.
+RECENT_DAYS = 3
+_LARGE = ('(', '-size', '+64M', '-o', '-size', '+1M', '-mtime', '-%d' % RECENT_DAYS, ')')
 # Of one folder.
 _MOST_FILES, _MOST_BYTES = 500, 256 << 30
 # FS_IOC_GETFLAGS and FS_IOC_GETVERSION. With FS_JOURNAL_DATA_FL or FS_DAX_FL, a write does not go

@@ -134,7 +134,7 @@ class SshTransfer:
             patches = self._blocks.patches(row.host, move, number, path) if self._blocks and follows and original == path and os.path.isdir(path) else None
             if patches is None or not patches.begin(is_urgent, is_paused and syncs_later):
                 return rsync(())
-            if is_paused and syncs_later and patches.spool(self._settings.state_dir, partial(check_time, row.host, ends_at)):
+            if is_paused and syncs_later and patches.spool(partial(check_time, row.host, ends_at)):
                 return rsync(patches.notes)
             sent = 0
             # Before a first round, the other host has nothing. And only rsync tells the reasons of a refusal apart.

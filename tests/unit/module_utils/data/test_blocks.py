@@ -60,7 +60,7 @@ def test_only_whole_chunks_in_holes_are_left_out(seed):
         start <= each * CHUNK <= start + length - CHUNK for start, length in empty)}
 
 
-@pytest.mark.parametrize("period_s", [10, 900, 50_000, 200_000])
+@pytest.mark.parametrize("period_s", [10, 900, 15_000, 50_000, 200_000])
 @pytest.mark.parametrize("cursor", [0, 37 * CHUNK])
 @pytest.mark.parametrize("size", [PART // 2 + 5, 3 * PART, 100 * PART + 5])
 def test_the_scrub_compares_everything_in_about_a_day_and_then_rests(period_s, cursor, size):
