@@ -266,9 +266,14 @@ def test_each_copy_equals_its_source_at_the_pause(new_pair, monkeypatch, options
             time.sleep(chance.random() / 3)
             if number % 10 == 5:
                 chance.choice([pair.boot_source, pair.boot_target, lambda: switch_off(pair), lambda: write(pair.target / "mapped", 0)])()
-            # rsync gives up on a file that shrinks in each of its tries.
-            with frozen([writers[kinds.index(each)] for each in ("holes", "truncated") if number % 10 in (0, 5, 6)]):
+            try:
                 pair.round()
+            except EngineError as exc:
+                # rsync gives up on a file that shrinks in each of its tries.
+                assert "read errors mapping" in str(exc)
+                with frozen(writers):
+                    pair.round()
+            assert pair.way() == (True, "") or number % 10 == 5, (number, pair.way())
             with frozen(writers):
                 pair.pause()
                 paused = content(pair.source)
