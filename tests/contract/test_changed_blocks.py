@@ -438,6 +438,25 @@ def test_a_file_that_is_put_aside_and_back_during_a_round_arrives(pair, ident, a
     assert content(pair.target) == content(pair.source) and not pair.transfer.missed_write()
 
 
+@pytest.mark.parametrize("trouble", ["owner", "link", "away"])
+def test_a_move_survives_other_changes_during_its_first_round(pair, trouble):
+    large, other = pair.source / "db/large", pair.source.parent / "other"
+    before, after = {"owner": (lambda: os.chown(large, 999, 999), lambda: os.chown(large, 0, 0)), "link": (bool, lambda: os.link(large, other)),
+                     "away": (lambda: large.rename(other), lambda: other.rename(large))}[trouble]
+    with around_rsync(pair, before, lambda: (after(), write(large, 5))):
+        pair.round(MOVE)
+    pair.round(MOVE, is_last=True)
+    assert content(pair.target) == content(pair.source)
+
+
+def test_a_hole_does_not_send_the_rest_of_a_large_file(pair):
+    write(pair.source / "db/large", SIZE, os.urandom(2 * SIZE))
+    pair.round()
+    run("fallocate", "--punch-hole", "--offset=4096", "--length=4096", str(pair.source / "db/large"))
+    assert pair.round() < MB
+    assert content(pair.target) == content(pair.source)
+
+
 def test_a_disk_that_is_rolled_back_to_its_snapshot_arrives(new_pair):
     pair = new_pair(size="128M")
     disk, image, snapshot = str(pair.source.parent), pair.folder / "image", pair.folder / "snapshot"

@@ -12,6 +12,8 @@ from .extents import Extent, Range, remapped
 # A page of InnoDB. A file takes one byte of memory for each.
 CHUNK = 16 << 10
 _AGES = 256
+# Bytes after a punched hole. rsync reads them too, but does not send them all.
+_MOST_DOUBTED = 32 << 20
 _RUN = re.compile(b'\1+')
 
 
@@ -30,14 +32,15 @@ class Chunks:
         if length > 0 and end > first:
             self._ages[first:end] = bytes([len(self._looks) - 1]) * (end - first)
 
-    def update(self, extents: list[Extent], size: int) -> None:
-        """Mark what the present map and size show."""
+    def update(self, extents: list[Extent], size: int) -> bool:
+        """Mark what the present map and size show. Returns False if too much is in doubt."""
+        new, gone = remapped(self.extents, extents, size) if extents != self.extents else ([], size)
         self._ages += bytes(max(0, _count(size) - len(self._ages)))
         self.mark(min(size, self.size), abs(size - self.size))
-        if extents != self.extents:
-            for each in remapped(self.extents, extents, size):
-                self.mark(*each)
+        for each in (*new, (gone, size - gone)):
+            self.mark(*each)
         self.extents, self.size = extents, size
+        return size - gone <= _MOST_DOUBTED
 
     def end_look(self) -> int:
         """Returns its number. Later marks count as changes since it."""

@@ -13,7 +13,7 @@ import fcntl
 import itertools
 import os
 import struct
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ...errors import FilesError
@@ -81,12 +81,14 @@ def holes(extents: Sequence[Extent], size: int) -> list[Range]:
     return [(end, start - end) for end, start in zip(ends, starts, strict=True) if start > end]
 
 
-def remapped(before: Sequence[Extent], now: Sequence[Extent], size: int) -> Iterator[Range]:
-    """The new blocks of a file, and all that follows the first block that has gone or moved.
+def remapped(before: Sequence[Extent], now: Sequence[Extent],
+             size: int) -> tuple[list[Range], int]:
+    """(the new blocks of a file, its first block that has gone or moved, or its size).
 
     Collapsing or inserting a range shifts the rest of a file without a write. Two of them may
-    shift it back, after a copy has read it in between.
+    shift it back, after a copy has read it in between. So all after that block is in doubt.
     """
+    new: list[Range] = []
     differing = set(before).symmetric_difference(now)
     edges = sorted({edge for each in differing for edge in (each.start, each.start + each.length)})
     for start, end in itertools.pairwise(edges):
@@ -94,9 +96,9 @@ def remapped(before: Sequence[Extent], now: Sequence[Extent], size: int) -> Iter
         if former == _place(now, start):
             continue
         if former is not None:
-            yield start, max(0, size - start)
-            return
-        yield start, end - start
+            return new, min(start, size)
+        new.append((start, end - start))
+    return new, size
 
 
 def _place(extents: Sequence[Extent], offset: int) -> int | None:

@@ -15,7 +15,7 @@ from ...errors import FilesError
 from ...lib.files.no_links import regular
 from ..transfer.channel import Message
 from .chunks import CHUNK
-from .extents import Range
+from .extents import Range, Unsuitable
 from .tracker import RECENT_DAYS, Look, identity_of
 
 # Bytes of one request.
@@ -74,7 +74,7 @@ def reading(folder: str, name: str, look: Look) -> Iterator[Callable[[int, int],
     moment. And data that is only in the cache can vanish without an event.
     """
     with regular(folder, name, os.O_RDONLY | os.O_DIRECT) as file, mmap.mmap(-1, PART) as buffer:
-        if file is None or identity_of(file) != look.identity:
+        if file is None or not _is_same(file, look):
             raise Replaced('%s/%s was replaced during the copy' % (folder, name))
 
         def read(start: int, length: int) -> bytes:
@@ -84,6 +84,13 @@ def reading(folder: str, name: str, look: Look) -> Iterator[Callable[[int, int],
             return buffer[:min(count, length)].ljust(length, b'\0')
 
         yield read
+
+
+def _is_same(file: int, look: Look) -> bool:
+    try:
+        return identity_of(file) == look.identity
+    except Unsuitable:
+        return False
 
 
 def data_of(folder: str, name: str, look: Look, ranges: Sequence[Range]) -> Iterator[Message]:

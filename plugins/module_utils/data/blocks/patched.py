@@ -46,11 +46,13 @@ class PatchedFiles:
             return {'notes': self._notes(folder, names)}, b''
         notes = self._folders.setdefault(folder, {})
         if verb == 'adopt':
-            for name, note in zip(names, request['notes'], strict=True):
+            adopted = []
+            for name, note, access in zip(names, request['notes'], request['access'], strict=True):
                 with regular(folder, name) as file:
-                    if file is not None and os.fstat(file).st_nlink == 1:
+                    if file is not None and _access(file) == [*access, 1]:
                         notes[name] = note, _state(file)
-            return {}, b''
+                        adopted.append(name)
+            return {'names': adopted}, b''
         name = names[0]
         with regular(folder, name, os.O_RDWR) as file:
             note, state = notes.get(name, (None, None))
@@ -84,6 +86,12 @@ def sums(data: bytes) -> array[int]:
     """The checksum of each chunk."""
     view = memoryview(data)
     return array('I', (crc32(view[start:start + CHUNK]) for start in range(0, len(data), CHUNK)))
+
+
+def _access(file: int) -> list[int]:
+    """rsync may have copied an owner that the file had only for a moment. Hard links come last."""
+    status = os.fstat(file)
+    return [status.st_mode, status.st_uid, status.st_gid, status.st_nlink]
 
 
 def _state(file: int) -> object:

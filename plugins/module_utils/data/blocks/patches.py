@@ -154,7 +154,9 @@ class Patches:
         doubted = {name: [(0, each.size)] for name, each in new.items() if name in renamed or (
             is_move and _modified_ns(self.folder, name) != each.modified_ns)}
         # Until then, their notes belong to no stream.
-        self._give(ask, {name: replace(new[name], stream='') for name in doubted})
+        there = self._give(ask, {name: replace(new[name], stream='') for name in doubted})
+        for name in doubted.keys() - there:
+            del new[name], doubted[name]
         for name in self._wrong(ask, new, doubted):
             if name not in renamed and _above(self.folder, name) == self._above.get(name):
                 self._alarm(name, new[name])
@@ -162,9 +164,11 @@ class Patches:
         self._give(ask, self._continued(new))
         self.notes = self._continued(self._ask_notes(ask, self._looks))
 
-    def _give(self, ask: Ask, notes: dict[str, Note]) -> None:
-        if notes:
-            ask({'verb': 'adopt', 'names': list(notes), 'notes': list(map(asdict, notes.values()))})
+    def _give(self, ask: Ask, notes: dict[str, Note]) -> list[str]:
+        """Returns the files that have got their Notes."""
+        request = {'verb': 'adopt', 'names': list(notes), 'notes': [*map(asdict, notes.values())],
+                   'access': [self._looks[name].identity.access for name in notes]}
+        return list(ask(request)[0]['names']) if notes else []
 
     def spool(self, check_time: Callable[[], None]) -> bool:
         """Instead of ``send``, keep the changes for ``send_spool`` in a file without a name. It is

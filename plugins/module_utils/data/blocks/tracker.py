@@ -24,6 +24,7 @@ import uuid
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
 from ...errors import FilesError
 from ...lib.files.changes import SKIP_NOT_DATA
@@ -47,13 +48,22 @@ _PERIOD_S, _REST = 0.1, 4
 _RETRY_S, _UNUSED_S, _TIDY_S = 120.0, 50 * 3600.0, 60.0
 
 
+class Identity(NamedTuple):
+    """Changes with the file itself, its mount, and all that only rsync copies."""
+
+    file: object
+    # Mode, user and group.
+    access: list[int]
+    attributes: dict[str, bytes]
+
+
 @dataclass(frozen=True)
 class Look:
     """A file at one moment. ``stream`` changes whenever the tracker forgets it."""
 
     stream: str
     number: int
-    identity: object
+    identity: Identity
     size: int
     modified_ns: int
     holes: list[Range]
@@ -63,7 +73,7 @@ class Look:
 @dataclass
 class _File:
     device: int
-    identity: object
+    identity: Identity
     chunks: Chunks
     stream: str = field(default_factory=lambda: uuid.uuid4().hex)
 
@@ -165,7 +175,8 @@ class Tracker:
             for name in names:
                 try:
                     statuses[name] = self._map(path, folder, name, former.get(name), left)
-                    if failures[name] and folder.files.pop(name, None):
+                    if failures[name] and name in folder.files:
+                        del folder.files[name]
                         raise Unsuitable(failures[name])
                     left -= len(folder.files[name].chunks.extents) if name in folder.files else 0
                 except FilesError as exc:
@@ -192,9 +203,9 @@ class Tracker:
             self._trace(device, file, path, name)
             identity, extents = identity_of(file), extents_of(file, most)
             status = os.fstat(file)
-        if known is None or known.identity != identity:
+        if known is None or known.identity != identity or (
+                not known.chunks.update(extents, status.st_size)):
             known = _File(device, identity, Chunks(extents, status.st_size))
-        known.chunks.update(extents, status.st_size)
         folder.files[name] = known
         return status.st_mtime_ns
 
@@ -304,11 +315,8 @@ class Tracker:
                 self._index()
 
 
-def identity_of(file: int) -> object:
-    """Changes with the file itself, its mount, and all that only rsync copies.
-
-    :raises Unsuitable, OSError.
-    """
+def identity_of(file: int) -> Identity:
+    """:raises Unsuitable, OSError."""
     status = os.fstat(file)
     if status.st_nlink != 1:
         raise Unsuitable('a file has hard links')
@@ -320,8 +328,9 @@ def identity_of(file: int) -> object:
     # The id of a mount is used again, but this folder is new whenever the file system is mounted.
     link = '/sys/dev/block/%d:%d' % (os.major(status.st_dev), os.minor(status.st_dev))
     mounted = os.stat('/sys/fs/ext4/' + posixpath.basename(os.readlink(link))).st_ino
-    return (status.st_dev, status.st_ino, fcntl.ioctl(file, _GENERATION, bytes(8)), mounted,
-            status.st_mode, status.st_uid, status.st_gid, attributes)
+    generation = fcntl.ioctl(file, _GENERATION, bytes(8))
+    return Identity((status.st_dev, status.st_ino, generation, mounted),
+                    [status.st_mode, status.st_uid, status.st_gid], attributes)
 
 
 def _flush(folder: str, name: str) -> str:

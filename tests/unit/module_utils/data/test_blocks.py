@@ -40,7 +40,8 @@ def test_no_change_is_forgotten_and_recent_ones_are_exact(seed):
     ([Extent(0, 100, 3), Extent(5, 105, 5)], [(3, 17)]), ([Extent(0, 100, 3), Extent(3, 50, 7)], [(3, 17)])],
     ids=["split", "grown", "new", "punched", "moved"])
 def test_a_new_map_shows_changes(now, changed):
-    assert list(remapped([Extent(0, 100, 10)], now, 20)) == changed
+    new, gone = remapped([Extent(0, 100, 10)], now, 20)
+    assert new + [(gone, 20 - gone)] * (gone < 20) == changed
 
 
 def test_holes_end_with_the_file():
