@@ -205,6 +205,8 @@ def test_other_changes_than_writes_arrive(pair, change):
 
 
 def writer(path, kind):
+    # Those of the tracker would keep its instance in tracefs.
+    os.closerange(3, 1024)
     chance, libc = random.Random(kind), ctypes.CDLL(None)
     if kind == "sqlite":
         db = sqlite3.connect(path, isolation_level=None)
