@@ -226,9 +226,9 @@ def writer(path, kind):
         elif kind == "direct":
             page[:] = chance.randbytes(16384)
             os.pwrite(file, page, at // 16384 * 16384)
-        elif kind == "holes" and chance.random() < 0.5:
-            # Punch, zero, allocate, collapse, insert.
-            mode = chance.choice([3, 3, 16, 0, 8, 32])
+        elif kind in ("holes", "shifted") and chance.random() < 0.5:
+            # Punch, zero, allocate; collapse, insert.
+            mode = chance.choice([3, 3, 16, 0, *(8, 32) * (kind == "shifted")])
             libc.fallocate(file, mode, *map(ctypes.c_int64, (at // 4096 * 4096, 8192) if mode in (8, 32) else (at, len(data))))
         elif kind == "truncated" and chance.random() < 0.2:
             os.ftruncate(file, SIZE - at % MB)
@@ -257,7 +257,7 @@ def test_each_copy_equals_its_source_at_the_pause(new_pair, monkeypatch, options
     # So that a false alarm of the scrub would show.
     monkeypatch.setattr(scrub, "_DAY_S", 5.0)
     monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
-    kinds, chance = ("buffered", "mapped", "direct", "holes", "truncated", "appended"), random.Random(1)
+    kinds, chance = ("buffered", "mapped", "direct", "holes", "shifted", "truncated", "appended"), random.Random(1)
     for kind in kinds:
         (pair.source / kind).write_bytes(os.urandom(SIZE))
     writers = [multiprocessing.get_context("fork").Process(target=writer, args=(pair.source / kind, kind), daemon=True) for kind in (*kinds, "sqlite")]
@@ -448,6 +448,22 @@ def test_a_move_survives_other_changes_during_its_first_round(pair, trouble):
     with around_rsync(pair, before, lambda: (after(), write(large, 5))):
         pair.round(MOVE)
     pair.round(MOVE, is_last=True)
+    assert content(pair.target) == content(pair.source)
+
+
+def test_a_file_that_is_shifted_and_back_while_it_is_read_arrives(pair, monkeypatch):
+    large, real = pair.source / "db/large", patches.data_of
+
+    def data_of(*arguments):
+        run("fallocate", "--insert-range", "--offset=4096", "--length=8192", str(large))
+        yield from real(*arguments)
+        run("fallocate", "--collapse-range", "--offset=4096", "--length=8192", str(large))
+
+    write(large, 5 * MB)
+    with monkeypatch.context() as patched:
+        patched.setattr(patches, "data_of", data_of)
+        pair.round()
+    pair.copy()
     assert content(pair.target) == content(pair.source)
 
 

@@ -11,6 +11,7 @@ import re
 from .extents import Range
 
 _EVENT = re.compile(rb'(?:(queue): \S+ \S+)? (\d+) \+ (\d+) ')
+_SHIFT = re.compile(rb' ino (\d+) offset (\d+) ')
 _SECTOR = 512
 # A write without a reported end counts as under way for this long, unless there are too many.
 _UNDER_WAY_S, _MOST = 30.0, 50_000
@@ -27,11 +28,15 @@ class Events:
         self._start, self._is_stacked, self._rest = start, is_stacked, b''
         # {the sector after a write under way: (its first one, when it began)}, oldest first
         self._open: dict[int, tuple[int, float]] = {}
+        # {inode: the offset from which its content has been shifted}. The reader empties it.
+        self.shifts: dict[int, int] = {}
 
     def add(self, text: bytes, now: float) -> set[Range]:
         """The ranges whose writing has begun or ended. The text may end within a line."""
         text, _newline, self._rest = (self._rest + text).rpartition(b'\n')
         found = set()
+        for inode, offset in ((int(one), int(other)) for one, other in _SHIFT.findall(text)):
+            self.shifts[inode] = min(offset, self.shifts.get(inode, offset))
         for begins, sector, count in _EVENT.findall(text):
             first, end = int(sector), int(sector) + int(count)
             first = min(first, self._open.pop(end, (first, 0.0))[0])

@@ -20,6 +20,8 @@ from .extents import Range, Unsuitable, extents_of, flush
 # A frozen process may have asynchronous writes under way, so their ends are traced too. Disks
 # report requests, and the devices of LVM, LUKS and md report bios.
 _BEGUN, _ENDED = ('block_bio_queue',), ('block_rq_complete', 'block_bio_complete')
+# They move data without a write. Two of them may leave the map as it was.
+_SHIFTS = ('ext4_collapse_range', 'ext4_insert_range')
 _LOST = re.compile(r'^(?:overrun|commit overrun|dropped events): (\d+)', re.MULTILINE)
 # For each CPU. A megabyte holds about 15,000 events.
 _BUFFER_KB = min(8192, max(1024, 32768 // (os.cpu_count() or 1)))
@@ -38,7 +40,7 @@ class Trace:
         disk, start, is_stacked = _disk_of(device)
         self._instance, self._lost = instance, 0
         self.events = Events(start, is_stacked)
-        self._switches = ['tracing_on', *map(_switch, (*_BEGUN, *_ENDED))]
+        self._switches = ['tracing_on', *map(_switch, (*_BEGUN, *_ENDED, *_SHIFTS))]
         with contextlib.ExitStack() as opened:
             instance.mkdir()
             opened.callback(instance.rmdir)
@@ -51,6 +53,10 @@ class Trace:
                 # Only a leading R means a read. Later it means "read ahead" or nothing.
                 (instance / 'events/block' / name / 'filter').write_text(
                     'dev == %d && nr_sector > 0 && !(rwbs ~ "R*")' % disk)
+            for name in _SHIFTS:
+                (instance / 'events/ext4' / name / 'filter').write_text(
+                    'dev == %d' % (os.major(device) << 20 | os.minor(device)))
+                (instance / _switch(name)).write_text('1')
             self._pipe = opened.enter_context(
                 descriptor(str(instance / 'trace_pipe'), os.O_RDONLY | os.O_NONBLOCK))
             self.close = opened.pop_all().close
@@ -115,7 +121,7 @@ class Trace:
 
 
 def _switch(event: str) -> str:
-    return 'events/block/%s/enable' % event
+    return 'events/%s/%s/enable' % (event.partition('_')[0], event)
 
 
 def _disk_of(device: int) -> tuple[int, int, bool]:

@@ -21,7 +21,7 @@ import sys
 import threading
 import time
 import uuid
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
@@ -51,6 +51,7 @@ _RETRY_S, _UNUSED_S, _TIDY_S = 120.0, 50 * 3600.0, 60.0
 class Identity(NamedTuple):
     """Changes with the file itself, its mount, and all that only rsync copies."""
 
+    inode: int
     file: object
     # Mode, user and group.
     access: list[int]
@@ -91,14 +92,16 @@ class _Disk:
 
     def __init__(self, trace: Trace) -> None:
         self.trace = trace
+        self._files: Sequence[_File] = ()
         self._places: list[int] = []
         self._reach: list[int] = []
         self._extents: list[tuple[int, int, int, Chunks]] = []
 
-    def index(self, files: Iterable[Chunks]) -> None:
+    def index(self, files: Sequence[_File]) -> None:
         """A write to any other place shows in the next map of its file."""
-        self._extents = sorted(((each.place, each.length, each.start, chunks) for chunks in files
-                                for each in chunks.extents), key=lambda each: each[0])
+        self._files = files
+        self._extents = sorted(((each.place, each.length, each.start, file.chunks) for file in files
+                                for each in file.chunks.extents), key=lambda each: each[0])
         self._places = [each[0] for each in self._extents]
         # The furthest end so far, because the outdated map of one file may overlap another.
         self._reach = list(itertools.accumulate((each[0] + each[1] for each in self._extents), max))
@@ -107,6 +110,10 @@ class _Disk:
         """Returns whether the kernel may have more."""
         ranges, has_more = self.trace.read()
         self.mark(ranges)
+        shifts, self.trace.events.shifts = self.trace.events.shifts, {}
+        for each in self._files if shifts else ():
+            if (start := shifts.get(each.identity.inode)) is not None:
+                each.chunks.mark(start, _MOST_BYTES)
         return has_more
 
     def mark(self, ranges: Iterable[Range]) -> None:
@@ -272,7 +279,7 @@ class Tracker:
 
     def _index(self) -> None:
         for device in list(self._disks):
-            files = [each.chunks for folder in self._folders.values()
+            files = [each for folder in self._folders.values()
                      for each in folder.files.values() if each.device == device]
             if files:
                 self._disks[device].index(files)
@@ -329,7 +336,7 @@ def identity_of(file: int) -> Identity:
     link = '/sys/dev/block/%d:%d' % (os.major(status.st_dev), os.minor(status.st_dev))
     mounted = os.stat('/sys/fs/ext4/' + posixpath.basename(os.readlink(link))).st_ino
     generation = fcntl.ioctl(file, _GENERATION, bytes(8))
-    return Identity((status.st_dev, status.st_ino, generation, mounted),
+    return Identity(status.st_ino, (status.st_dev, generation, mounted),
                     [status.st_mode, status.st_uid, status.st_gid], attributes)
 
 
