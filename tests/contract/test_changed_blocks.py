@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copies of changed blocks, with a real kernel, ext4, rsync and data server. ROUNDS=1000 makes more of them."""
+"""Copies of changed blocks, with a real kernel, ext4, rsync and data server. ROUNDS=1000 with --timeout=0 makes more of them."""
 
 from __future__ import annotations
 
