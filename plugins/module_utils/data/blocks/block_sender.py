@@ -26,7 +26,7 @@ _UNUSED_S = 6 * 3600.0
 
 
 def is_move(ident: str) -> bool:
-    """As in moves/migration/copy_data.py: only the id of a move has a hyphen."""
+    """Whether it is not the id of an application, as for a standby copy. That has no hyphen."""
     return '-' in ident
 
 

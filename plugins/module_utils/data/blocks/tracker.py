@@ -231,7 +231,8 @@ class Tracker:
         raise Unsuitable(why)
 
     def _new_trace(self, device: int, file: int, path: str, name: str) -> Trace:
-        kind = next((each.kind for each in mounts() if each.number == mount_of(file)), 'unknown')
+        mount = mount_of(file)
+        kind = next((each.kind for each in mounts() if each.number == mount), 'unknown')
         if kind != 'ext4':
             raise Unsuitable('its file system is %s' % kind)
         if not self._instances.is_dir():

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from ...cluster.membership import Membership
 from ...cluster.spec_store import kept
 from ...data import texts
+from ...data.blocks.block_sender import is_move
 from ...data.ledger import Ledger
 from ...data.sender import Sender
 from ...data.standby.received import ReceivedCopies
@@ -47,7 +48,7 @@ class Destinations:
 
         :raises MoveRefused: the move does not wait for data from that host. Nothing may be written any more after the source has recorded its last copy.
         """
-        if '-' not in ident:
+        if not is_move(ident):
             return self._received.arriving_path(source, ident, number)
         if restored := self._restoring(source, ident):
             return restored
