@@ -92,8 +92,7 @@ predicted:
 downtime_s:
   description:
     - Expected seconds for copying the last changes while the workload is down, as measured in its last standby copy. Its stop and start come on top.
-    - It is null if the workload is stopped or has no recent copy.
-  returned: success
+  returned: if there are recent standby copies of a running workload
   type: int
   version_added: 2.2.0
 changed_files:
@@ -127,8 +126,10 @@ def migrate(module, client):
     target = '' if params['host'] == 'best' else params['host']
     check = client.call('move.check', name=params['name'], target=target)
     result = {'changed': check['moves'], 'name': check['name'], 'source': check['source'], 'target': check['target'],
-              'reason': check['reason'], 'candidates': check['candidates'], 'predicted': check['predicted'], 'downtime_s': check.get('downtime_s'),
+              'reason': check['reason'], 'candidates': check['candidates'], 'predicted': check['predicted'],
               'changed_files': check['changed_files'], 'move': None, 'diff': {'before': {'owner': check['source']}, 'after': {'owner': check['target']}}}
+    if check['downtime_s'] is not None:
+        result['downtime_s'] = check['downtime_s']
     if module.check_mode or not check['moves']:
         return result
     if not params['wait']:
