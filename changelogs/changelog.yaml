@@ -1472,6 +1472,9 @@ releases:
         - On ext4, copies and moves read and send only the changed blocks of large
           files. ``ringfleet copies`` names the way of each application. The protocol
           is new, so upgrade all hosts together.
+        - A failover renames the files of a large copy instead of copying them, if the
+          other backup host has the same. A move to a backup host sends only what its
+          older copy lacks.
         - The copy before a deployment is no longer skipped for the size of such data.
         - PostgreSQL's log is sent when it is written, not every 0.1 s.
       release_summary: On ext4, the pause of a copy and the downtime of a move follow

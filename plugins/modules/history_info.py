@@ -67,6 +67,7 @@ applications:
           for points with data, otherwise V(version) or V(removal).
         - A version has C(changes), a text, and C(health), which is V(healthy), V(never healthy) or
           empty. C(is_other_branch) is true if the application does not descend from the point.
+        - C(may_lack_write) is true if a copy from the time of the point has lacked a write.
       type: list
       elements: dict
 at_risk:

@@ -20,7 +20,7 @@ from contextlib import ExitStack, contextmanager
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import patches, scrub, trace, tracker
+from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import patch, patches, scrub, trace, tracker
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.block_sender import BlockSender
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import channel, forced_command, patching
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
@@ -452,7 +452,7 @@ def test_a_move_survives_other_changes_during_its_first_round(pair, trouble):
 
 
 def test_a_file_that_is_shifted_and_back_while_it_is_read_arrives(pair, monkeypatch):
-    large, real = pair.source / "db/large", patches.data_of
+    large, real = pair.source / "db/large", patch.data_of
 
     def data_of(*arguments):
         run("fallocate", "--insert-range", "--offset=4096", "--length=8192", str(large))
@@ -461,7 +461,7 @@ def test_a_file_that_is_shifted_and_back_while_it_is_read_arrives(pair, monkeypa
 
     write(large, 5 * MB)
     with monkeypatch.context() as patched:
-        patched.setattr(patches, "data_of", data_of)
+        patched.setattr(patch, "data_of", data_of)
         pair.round()
     pair.copy()
     assert content(pair.target) == content(pair.source)
@@ -494,10 +494,13 @@ def test_a_disk_that_is_rolled_back_to_its_snapshot_arrives(new_pair):
 def test_a_file_that_nobody_writes_is_not_sent_again(pair):
     write(pair.source / "db/large", 0, os.urandom(SIZE))
     pair.copy()
+    before = (pair.target / "db/large").stat().st_ctime_ns
     for _round in range(6):
         for _look in range(60):
             pair.tracker.look(str(pair.source))
         assert pair.round() < MB
+    # Nor does restic read it again.
+    assert (pair.target / "db/large").stat().st_ctime_ns == before
 
 
 def test_a_low_rate_keeps_the_connection(pair, monkeypatch):

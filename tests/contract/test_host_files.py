@@ -190,6 +190,13 @@ def test_data_is_renamed_and_deleted_with_all_that_is_below_it(host, folder, tmp
         host.files.rename(folder + '/conf', '%s/other' % tmp_path)
 
 
+def test_the_content_of_a_folder_is_renamed_into_another(host, folder, tmp_path):
+    new = '%s/new' % tmp_path
+    host.files.create_empty(new, FOLDER)
+    assert host.files.is_on_one_mount(folder, new) and host.files.move_content(folder, new)
+    assert (host.files.children(folder), host.read(new + '/conf/app.conf')) == ([], 'a = 1')
+
+
 def test_an_empty_file_is_created_unless_there_is_one(host, folder):
     host.files.create_empty(folder + '/conf/app.conf', FILE)
     host.files.create_empty(folder + '/conf/new/data.db', FILE)

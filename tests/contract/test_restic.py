@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+import subprocess
 import threading
 import time
 from pathlib import Path
@@ -170,6 +172,20 @@ def is_reading(folder):
             if os.readlink(link).startswith(f"{folder}/"):
                 return True
     return False
+
+
+@pytest.mark.lab
+def test_a_point_reads_only_the_files_that_have_changed_in_its_folder(real, tmp_path):
+    """The two folders of a standby copy take turns. restic finds the last point of each by its path."""
+    for slot in "01":
+        for name in ("old", "new"):
+            Real.write(tmp_path / slot / "volume" / name, name)
+    for number in range(4):
+        Real.write(tmp_path / str(number % 2) / "volume/new", f"row {number}")
+        real.backup(location(tmp_path), inside(tmp_path / str(number % 2)), ["volume"], {**TAGS, "number": str(number)}, AT + number * 3600_000)
+    variables = {"RESTIC_REPOSITORY": location(tmp_path).repository, "RESTIC_PASSWORD": location(tmp_path).password}
+    listed = subprocess.run([lab_restic.program(), "snapshots", "--json", "--no-cache"], env=variables, capture_output=True, check=True).stdout
+    assert [each["summary"]["files_unmodified"] for each in json.loads(listed)] == [0, 0, 1, 1]
 
 
 @pytest.mark.lab

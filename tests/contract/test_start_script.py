@@ -16,7 +16,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store 
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history import manifest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.points import Point, image_key, tags_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.restic import Location, Restic
-from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import copied_data, name_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import name_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import copied_data
 from ansible_collections.ringfleet.core.plugins.module_utils.engine.docker import DockerEngine
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.check import workloads_of
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles

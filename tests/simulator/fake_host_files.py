@@ -36,7 +36,7 @@ class FakeHostFiles:
         self.content = {}
         # {path of a file that others cannot read: the id of its owner}
         self.private = {}
-        self.has_reflinks = False
+        self.has_reflinks, self.has_one_mount = False, True
         self.disk = Room(1, 100 << 30, 200 << 30)
         # {folder: number of its creation}
         self._made = {}
@@ -293,6 +293,14 @@ class FakeHostFiles:
             self.write(new + each[len(path):], self.content.pop(each))
             self._changed[new + each[len(path):]], self._created[new + each[len(path):]] = at, created
         self._made[new] = made
+
+    def is_on_one_mount(self, _path, _other):
+        return self.has_one_mount
+
+    def move_content(self, folder, new):
+        for each in self.children(folder):
+            self.rename(each, new + each[len(folder):])
+        return True
 
     def replace(self, path, files):
         """Give a folder this content, {path below it: text}, as rsync does: it stays the same folder."""

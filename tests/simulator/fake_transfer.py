@@ -116,7 +116,7 @@ class FakeTransfer:
         """Like transfer.ssh.SshTransfer."""
         return self.host.fleet[row.host].watcher.logs.read(name, lines)
 
-    def call(self, row, method, /, **params):
+    def call(self, row, method, /, limit_s=None, **params):
         """Like transfer.ssh.SshTransfer."""
         # Most hosts of the benchmark "scale" have no watcher.
         target = self.host.fleet.hosts.get(row.host)

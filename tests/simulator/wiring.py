@@ -30,7 +30,7 @@ def rewired(part, **others):
     for name, value in vars(part).items():
         if name.lstrip("_") in others:
             setattr(made, name, others[name.lstrip("_")])
-        elif name in ("_received", "_projects"):
+        elif name in ("_received", "_projects", "_reuse"):
             setattr(made, name, rewired(value, **others))
     return made
 

@@ -104,6 +104,8 @@ class StandbyCopies(FromDict):
     last_changes_ms: int | None = None
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
+    # The arguments of each call of ``doubted``, in wall-clock milliseconds.
+    missed: tuple = ()
 
     @classmethod
     def from_dict(cls, data):
@@ -163,9 +165,14 @@ class StandbyCopies(FromDict):
         now = self.hosts.get(host)
         return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
 
-    def doubted(self):
-        """The same after their source has missed a write. All count as changed: any file in their folders may once have been patched."""
-        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) for host, each in self.hosts.items()})
+    def doubted(self, after, found_at):
+        """The same after their source has missed a write between two times. All count as changed: any file in their folders may once have been patched."""
+        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) for host, each in self.hosts.items()},
+                       missed=(*self.missed, [after, found_at]))
+
+    def may_lack_write(self, point):
+        """Whether a restore point was made from a copy that may have lacked one."""
+        return point.has_data and any(after <= point.taken_at <= found_at for after, found_at in self.missed)
 
     def marked_unreplayable(self, host, copy, failure):
         """The same after the replay onto a StandbyCopy on a host has failed."""

@@ -37,7 +37,8 @@ from .history.timelines import Timelines
 from .ledger import Ledger
 from .old.proven_deletion import delete_at
 from .standby.controller import StandbyCopier
-from .standby.received import ReceivedCopies, folder_of
+from .standby.folders import folder_of
+from .standby.received import ReceivedCopies
 from .wal.stored import StoredLogs
 
 LEFT, STANDBY, LOG = 'left behind', 'standby copy', 'database log'

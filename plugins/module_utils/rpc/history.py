@@ -173,7 +173,8 @@ def why(point: Answer) -> str:
     text = str(_WHY.get(point['why'], point['why']))
     if point['why'] == 'deployment' and point.get('next_version'):
         text = 'before the deployment of %s' % point['next_version']
-    notes = [point.get('health', ''), 'another branch' if point.get('is_other_branch') else '']
+    notes = [point.get('health', ''), 'another branch' if point.get('is_other_branch') else '',
+             'may be damaged' if point.get('may_lack_write') else '']
     return ': '.join(filter(None, (', '.join(filter(None, (text, *notes))), point.get('changes'))))
 
 
@@ -188,6 +189,9 @@ def alternatives(found: Answer) -> list[str]:
         each['version'], each['id'], ago(each['taken_at']))
         for each in found.get('passed_over', ())]
     lines += _lacks(found['point'])
+    if found['point'].get('may_lack_write'):
+        lines.append('The point may be damaged, because a copy of that time has lacked a write. '
+                     'Let the application check its data.')
     if found.get('until_ms') and found['has_other_data']:
         lines.append('Its other files are those of the point (%s), so rows may name files that are '
                      'missing.' % ago(found['point']['taken_at']))

@@ -94,6 +94,7 @@ from ..data.standby.controller import StandbyCopier
 from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
+from ..data.standby.reuse import CONFIRM, Reuse
 from ..data.upkeep import Upkeep
 from ..data.wal.handover import LogHandover
 from ..data.wal.logs import FleetLogs
@@ -598,6 +599,10 @@ class Watcher:
             is_wanted=writer.is_wanted, new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
             records=self.records, store=self.store, transfer=self.transfer)
+        self.reuse = Reuse(
+            engine=self.engine, host=self.host, hosts=self.members.hosts, log=self.log,
+            records=self.records, store=self.store, transfer=self.transfer,
+            unless_held=self.holds.unless_held)
         self.offsite = OffsiteCopier(
             outside.restic, writer, access=self.access, catalogue=self.catalogue,
             clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
@@ -650,6 +655,7 @@ class Watcher:
         self.source_record = Recorder(
             'source', store=store, clock=self.clock, host=self.host, members=self.members)
         self.arriving = ArrivingData(
+            reuse=self.reuse,
             store=store, clock=self.clock, engine=self.engine, host=self.host, ledger=self.ledger,
             received=self.received, records=self.records, requests=self.requests,
             workloads=self.workloads)
@@ -698,7 +704,7 @@ class Watcher:
             start_gate=self.start_gate, starter=self.starter, transfer=self.transfer,
             workloads=self.workloads)
         self.destinations = Destinations(
-            restoring=self.fetcher.path_for,
+            restoring=self.fetcher.path_for, reuse=self.reuse,
             store=store, host=self.host, key=self.key, projects=self.projects,
             received=self.received, workloads=self.workloads)
         self.relocation = Relocation(
@@ -1390,6 +1396,8 @@ class Watcher:
                 self.project_files, self.participant, self.shelf, self.fetcher, self.run_hosts,
                 self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover):
             self.peer_api.register(part)
+        self.peer_api.add(CONFIRM, self.received.confirm,
+                          {'name': str, 'generation': int, 'wanted': list})
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
             {'name': str})

@@ -281,6 +281,7 @@ class HostFiles(DataFiles):
     storage_below = staticmethod(mount_table.storage_below)
     is_automount = staticmethod(mount_table.is_automount)
     is_mount_point = staticmethod(mount_table.is_mount_point)
+    is_on_one_mount = staticmethod(mount_table.is_on_one_mount)
     mounted_below = staticmethod(mount_table.mounted_below)
     locally_real = staticmethod(mount_table.locally_real)
 
@@ -302,6 +303,19 @@ class HostFiles(DataFiles):
                 os.rename(path, new)
         except OSError as exc:
             raise FilesError('%s cannot be renamed to %s: %s' % (path, new, exc)) from exc
+
+    def move_content(self, folder, new):
+        """Rename all that is in a folder into another. Returns False if the file system refuses that, as between two quotas.
+
+        :raises FilesError: it has failed halfway.
+        """
+        try:
+            self._move_content(folder, new)
+        except OSError as exc:
+            if self.children(new):
+                raise FilesError('The content of %s cannot be renamed into %s: %s' % (folder, new, exc)) from exc
+            return False
+        return True
 
     def _move_content(self, folder, new):
         os.makedirs(new, exist_ok=True)

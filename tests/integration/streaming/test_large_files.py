@@ -31,6 +31,18 @@ def wait_for_patches(database, number):
     time.sleep(random.Random(number).uniform(0, 12))
 
 
+def tables(host, folder):
+    """The inodes and times of creation of MariaDB's large table below a folder of Docker's. There is at least one."""
+    found = host.sh("find", f"/var/lib/docker/{folder}", "-name", "orders.ibd", "-exec", "stat", "-c", "%i %w", "{}", "+").splitlines()
+    assert found
+    return set(found)
+
+
+def assert_sound(mariadb, before):
+    assert [each.split()[-1] for each in mariadb.sql("check table orders, ticks extended").splitlines()] == ["OK", "OK"]
+    assert mariadb.sql(f"select (select sum(n) from orders) = 10 * count(*) and count(*) > {before} from ticks") == "1"
+
+
 @pytest.fixture(scope="class")
 def postgres(fleet):
     with Database(fleet, fleet[3], 15433).running(LABELS, "-c", "shared_buffers=16MB", "-c", "max_wal_size=64MB", "-c", "min_wal_size=32MB") as made:
@@ -41,7 +53,7 @@ def postgres(fleet):
 @pytest.fixture(scope="class")
 def mariadb(fleet):
     with MariaDB(fleet, fleet[1]).running(LABELS) as made:
-        made.grow_to(200)
+        made.grow_to(300)
         yield made
 
 
@@ -65,5 +77,23 @@ class TestMariaDB:
         wait_for_patches(mariadb, number)
         with mariadb.power_cut():
             mariadb.wait_for_failover()
-        assert [each.split()[-1] for each in mariadb.sql("check table orders, ticks extended").splitlines()] == ["OK", "OK"]
-        assert mariadb.sql(f"select (select sum(n) from orders) = 10 * count(*) and count(*) > {before} from ticks") == "1"
+        assert_sound(mariadb, before)
+
+    def test_a_failover_and_a_move_take_the_files_of_a_standby_folder(self, fleet, mariadb):
+        # Without writes, both backup hosts have the same copy, and no point waits for it.
+        for row in range(2):
+            mariadb.sql(f"update orders set body = '{row}' where id = 1")
+            mariadb.host.sh("ringfleet", "backup", mariadb.name)
+        before, target = int(mariadb.sql("select count(*) from ticks")) - 1, next(each for each in fleet.hosts if each is not mariadb.host)
+        stored = tables(target, "ringfleet/standby")
+        fleet.move(mariadb.name, target)
+        mariadb.host = target
+        fleet.until(lambda: mariadb.sql("select 1"), "the database")
+        assert tables(target, f"volumes/{mariadb.name}") < stored
+        assert_sound(mariadb, before)
+        target.sh("ringfleet", "backup", mariadb.name)
+        stored = {each: tables(each, "ringfleet/standby") for each in fleet.hosts if each is not target}
+        with mariadb.power_cut():
+            mariadb.wait_for_failover()
+        assert tables(mariadb.host, f"volumes/{mariadb.name}") <= stored[mariadb.host]
+        assert_sound(mariadb, before)

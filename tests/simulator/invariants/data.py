@@ -9,7 +9,7 @@ Each workload with data counts in a file of its volume, once a second.
 from __future__ import annotations
 
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
-from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import folder_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.model import WorkloadRow
 from ansible_collections.ringfleet.core.plugins.module_utils.names import UP
 from simulator.fake_store import MemoryStore

@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.access import Offsite
-from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import folder_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.names import LABEL_PROJECT, LABEL_SERVICE, UP
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc import client
 from ansible_collections.ringfleet.core.plugins.modules import recover

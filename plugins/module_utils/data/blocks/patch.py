@@ -52,14 +52,15 @@ def first_note(look: Look, now: float) -> Note:
     """The Note of a file that rsync has copied after a Look. It may have skipped an unchanged one
     whose former patches the scrub has not compared.
     """
-    is_recent = look.modified_ns / 1e9 > now - RECENT_DAYS * 86400
-    return Note(look.stream, look.number, look.size, look.modified_ns, now, now, now,
-                look.size if is_recent else 0)
+    earliest = now - RECENT_DAYS * 86400
+    note = Note(look.stream, look.number, look.size, look.modified_ns, now, now, now)
+    is_recent = look.modified_ns / 1e9 > earliest
+    return replace(note, sure_at=earliest, unchecked=look.size) if is_recent else note
 
 
 def next_note(note: Note, look: Look, ranges: Sequence[Range], now: float) -> Note:
     """The Note after a patch. It mostly stays the same if nothing has changed."""
-    if not ranges and (note.size, note.modified_ns) == (look.size, look.modified_ns):
+    if not _has_changed(note, look, ranges):
         # To the tracker, old changes seem later than they were.
         return replace(note, number=look.number) if look.number > note.number + _BEHIND else note
     return replace(note, number=look.number, size=look.size, modified_ns=look.modified_ns,
@@ -109,9 +110,21 @@ def data_of(folder: str, name: str, look: Look, ranges: Sequence[Range]) -> Iter
             yield _request(name, batch, read)
 
 
-def end_of(name: str, look: Look, note: Note) -> Message:
-    """The last request. All holes are made again: rsync may have read cached data in one."""
-    return {'verb': 'write', 'name': name, 'holes': look.holes, 'note': asdict(note)}, b''
+def requests(folder: str, name: str, look: Look, ranges: Sequence[Range], before: Note,
+             after: Note) -> Iterator[Message]:
+    """Those that lead from one Note to another. Raises FilesError."""
+    last = {'verb': 'write', 'name': name, 'note': asdict(after)}
+    if _has_changed(before, look, ranges):
+        yield from data_of(folder, name, look, ranges)
+        # All holes are made again: rsync may have read cached data in one.
+        yield {**last, 'holes': look.holes}, b''
+    elif after != before:
+        # The file keeps its times, or restic would read it again.
+        yield last, b''
+
+
+def _has_changed(note: Note, look: Look, ranges: Sequence[Range]) -> bool:
+    return bool(ranges) or (note.size, note.modified_ns) != (look.size, look.modified_ns)
 
 
 def _request(name: str, batch: list[Range], read: Callable[[int, int], bytes]) -> Message:

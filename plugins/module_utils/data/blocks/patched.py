@@ -104,7 +104,7 @@ def _write(file: int, request: dict[str, Any], data: bytes) -> None:
     for start, length in request.get('ranges', ()):
         _write_all(file, left[:length], start)
         left = left[length:]
-    if 'note' in request:
+    if 'holes' in request:
         note = request['note']
         os.ftruncate(file, note['size'])
         for start, length in request['holes']:

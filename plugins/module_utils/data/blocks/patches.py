@@ -21,7 +21,7 @@ from ...lib.files.disk import Room, room
 from ..transfer.channel import Message
 from . import scrub
 from .extents import Range
-from .patch import Note, Replaced, data_of, end_of, first_note, next_note
+from .patch import Note, Replaced, first_note, next_note, requests
 from .tracker import Look, Tracker
 
 # Sends a request, with its data, to data.blocks.patched on the other host.
@@ -97,16 +97,16 @@ class Patches:
             with contextlib.suppress(Replaced):
                 ranges = self._changed(name, note)
                 after = next_note(note, self._looks[name], ranges, time.time())
-                for each in self._requests(name, ranges, after) if after != theirs[name] else ():
+                for each in self._requests(name, ranges, theirs[name], after):
                     ask(*each)
                 self.notes[name] = after
 
     def _changed(self, name: str, note: Note) -> list[Range]:
         return self._tracker.changed(self._looks[name], note.number)
 
-    def _requests(self, name: str, ranges: list[Range], note: Note) -> Iterator[Message]:
-        yield from data_of(self.folder, name, self._looks[name], ranges)
-        yield end_of(name, self._looks[name], note)
+    def _requests(self, name: str, ranges: list[Range], before: Note,
+                  after: Note) -> Iterator[Message]:
+        return requests(self.folder, name, self._looks[name], ranges, before, after)
 
     def _scrubbed(self, ask: Ask, notes: dict[str, Note]) -> dict[str, Note]:
         """Compare what is due. Returns the Notes that still count."""
@@ -188,7 +188,7 @@ class Patches:
                 spool = _Spool(file, self.former)
                 for name, note in self.former.items():
                     after = next_note(note, self._looks[name], changed[name], time.time())
-                    for each in self._requests(name, changed[name], after) if after != note else ():
+                    for each in self._requests(name, changed[name], note, after):
                         check_time()
                         pickle.dump(each, spool.file)
                         spool.count += 1

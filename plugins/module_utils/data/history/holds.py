@@ -27,7 +27,7 @@ from ...model import WorkloadRow
 from ...names import DRILL
 from ...store.interface import Store
 from ...workloads.host_files import FOLDER, MISSING, HostFiles
-from ..standby.received import folder_of
+from ..standby.folders import folder_of
 from ..transfer.ssh import SshTransfer
 from .manifest import described
 from .points import BEFORE_RUN, MANUAL, PERIODIC, Point, new_id, streams_text
@@ -162,12 +162,7 @@ class Holds:
 
     def before_write(self, name: str, copies: StandbyCopies, folder: str) -> None:
         """A standby copy is about to be written into a folder. It goes first if room is short."""
-        try:
-            self.notice(name, copies)
-        except StoreError:
-            raise
-        except RingfleetError as exc:
-            self._log.warning('application %s: its copy cannot become a point: %s', name, exc)
+        self._notice_if_possible(name, copies)
         with self._lock(name):
             held = [each for each in self.all() if each.folder == folder]
             own = [each for each in self.all() if each.is_own and each.point.name == name]
@@ -176,6 +171,21 @@ class Holds:
             elif held:
                 self._give_up(own[:1 - _MOST])
                 self._set_aside(held, folder)
+
+    def unless_held(self, name: str, copies: StandbyCopies, folder: str,
+                    take: Callable[[], bool]) -> bool:
+        """Return the result of ``take``, or False if a point waits for a standby folder."""
+        self._notice_if_possible(name, copies)
+        with self._lock(name):
+            return not any(each.folder == folder for each in self.all()) and take()
+
+    def _notice_if_possible(self, name: str, copies: StandbyCopies) -> None:
+        try:
+            self.notice(name, copies)
+        except StoreError:
+            raise
+        except RingfleetError as exc:
+            self._log.warning('application %s: its copy cannot become a point: %s', name, exc)
 
     def _set_aside(self, held: list[Hold], folder: str) -> None:
         new = posixpath.join(posixpath.dirname(folder), 'held %s' % held[0].point.id)

@@ -11,7 +11,7 @@ from ...cluster.standby_copies import StandbyCopies
 from ...engine.interface import Engine
 from ...settings import KEYS, Settings
 from ...workloads.host_files import MISSING, HostFiles
-from ..standby.received import folder_of, next_slot
+from ..standby.folders import folder_of, next_slot
 from .access import Access
 
 # A build or a restore takes room for a while, so only a shortage of this length deletes history.

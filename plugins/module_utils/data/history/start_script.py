@@ -29,7 +29,7 @@ from ...workloads.file_versions import is_below
 from ...workloads.host_names import with_host_name
 from ...workloads.restarts import in_force_for
 from ...workloads.start_order import conditions
-from ..standby.received import name_of
+from ..standby.folders import name_of
 from ..version import mounted_by
 from .points import FRESH, Point, image_key
 

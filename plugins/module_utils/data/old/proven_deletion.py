@@ -35,7 +35,8 @@ from ...workloads.host_files import HostFiles
 from ...workloads.mounts import ANONYMOUS
 from ...workloads.workloads import Workloads
 from ..ledger import Ledger
-from ..standby.received import ReceivedCopies, folder_of, is_copied
+from ..standby.folders import folder_of
+from ..standby.received import ReceivedCopies, is_copied
 from .ages import Ages
 
 METHOD = 'data.confirm'

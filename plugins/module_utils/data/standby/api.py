@@ -24,7 +24,7 @@ from ...store.interface import Store
 from ...store.retry import tried
 from ..ledger import Ledger
 from .controller import StandbyCopier
-from .received import folder_of
+from .folders import folder_of
 
 _MAY_RUN = ('Application %s may have no lease, so the original may still run if %s is only cut off. Switch that host off if you can. What the original '
             'writes is missing in the copy.')

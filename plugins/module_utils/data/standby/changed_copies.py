@@ -15,7 +15,8 @@ from ...cluster.standby_copies import DOUBTED, StandbyCopies
 from ...engine.interface import Engine
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
-from .received import ReceivedCopies, folder_of
+from .folders import folder_of
+from .received import ReceivedCopies
 
 _PROBLEM = ('somebody has changed the copy of the data of %s in %s. A failover does not use it '
             'until it has been replaced')

@@ -45,12 +45,13 @@ from ..sender import FOR_A_COPY, LARGEST_PROJECT, Sender
 from ..verdict import Kind
 from ..wal.streamer import Streamer
 from .changed_copies import ChangedCopies
+from .folders import folder_of, next_slot
 from .one_offs import OneOffs
 from .pause_budget import may_rest, period_for
 from .pause_gate import PauseGate
 from .pause_trial import PauseTrial
 from .quiesce import Quiescer
-from .received import copied_data, folder_of, next_slot, project_data
+from .received import copied_data, project_data
 from .shipment import Interrupted, Shipment, TooLong, WrongData
 
 # Between two copies that a stream asks for: at least these seconds, this many times as long as a copy takes, and what pays for its pause.
@@ -399,7 +400,7 @@ class StandbyCopier:
         """
         missed = self._sender.missed_write()
         if missed and self._filled.entries().get(row.name, {}).get(_DOUBTED) != missed.found_at:
-            change_copies(self._store, row.name, StandbyCopies.doubted)
+            change_copies(self._store, row.name, lambda copies: copies.doubted(missed.after, missed.found_at))
             self._filled.put(row.name, {_DOUBTED: missed.found_at})
         return missed
 

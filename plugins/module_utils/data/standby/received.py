@@ -7,7 +7,6 @@ Each workload has two folders. New data goes into one while the other one keeps 
 """
 from __future__ import annotations
 
-import hashlib
 import posixpath
 from collections.abc import Callable
 from urllib.parse import quote
@@ -17,6 +16,7 @@ from ...cluster.standby_copies import StandbyCopies, change_copies, copies_of
 from ...engine.interface import Engine
 from ...errors import EngineError, MoveRefused, RingfleetError
 from ...lib.clock import Clock
+from ...lib.files.record import Record
 from ...model import FAILOVER, WorkloadRow
 from ...names import LABEL_CONFIG_HASH
 from ...settings import Settings
@@ -26,30 +26,8 @@ from ...workloads.host_files import FOLDER, MISSING, HostFiles
 from ...workloads.workloads import Workloads
 from ..sender import BUILD_FILES
 from ..transfer.ssh import SshTransfer
-
-_HOME = 'ringfleet/standby'
-# Beside the folder of a copy: a file with the nanosecond since the epoch at which data last arrived in it.
-_ARRIVED = '.arrived'
-_LONGEST_NAME = 255
-
-
-def folder_of(engine, *below):
-    """The folder with all copies, with those of a workload, or with one of them.
-
-    :param below: name of the workload, and slot of the copy or name of a file.
-    """
-    return posixpath.join(engine.about()['root'], _HOME, *map(str, below))
-
-
-def name_of(data):
-    """The name of Data in the folder of a copy, such as ``volume db``."""
-    return _file_name('%s of %s' % (data.kind, data.container) if data.kind == LAYER else str(data))
-
-
-def _file_name(part):
-    found = quote(part, safe=' ')
-    # The ends of two long paths may be equal.
-    return found if len(found) <= _LONGEST_NAME else '%s %s' % (hashlib.sha256(found.encode()).hexdigest(), found[-_LONGEST_NAME + 65:])
+from .folders import ARRIVED, HOME, LONGEST_NAME, file_name, folder_of, name_of, next_slot
+from .reuse import Reuse
 
 
 class ReceivedCopies:
@@ -57,6 +35,8 @@ class ReceivedCopies:
 
     def __init__(self, *, clock: Clock, engine: Engine, free_disk: Callable[[], int], host: str, key: bytes, records: HostFiles, settings: Settings,
                  store: Store, transfer: SshTransfer, workloads: Workloads, before_write: Callable[[str, StandbyCopies, str], None]):
+        # {workload: the slot of the last copy that a failover has taken}. Its project folder is still there.
+        self._taken = Record(records, 'taken-slots')
         self._before_write = before_write
         self._clock = clock
         self._engine = engine
@@ -72,9 +52,9 @@ class ReceivedCopies:
     def _place_of(self, folder, data, everything):
         """The path of Data in a copy. In copies of version 1.0, two Data with long paths may have the same name: then neither is found."""
         path = posixpath.join(folder, name_of(data))
-        if self._records.kind(path) == MISSING and len(name_of(data)) == _LONGEST_NAME:
-            ends = [quote(str(each), safe=' ')[-_LONGEST_NAME:] for _number, each in everything]
-            former = quote(str(data), safe=' ')[-_LONGEST_NAME:]
+        if self._records.kind(path) == MISSING and len(name_of(data)) == LONGEST_NAME:
+            ends = [quote(str(each), safe=' ')[-LONGEST_NAME:] for _number, each in everything]
+            former = quote(str(data), safe=' ')[-LONGEST_NAME:]
             return posixpath.join(folder, former) if ends.count(former) == 1 else path
         return path
 
@@ -95,7 +75,7 @@ class ReceivedCopies:
         folder = folder_of(self._engine, row.name, next_slot(copies.hosts.get(self._host)))
         self._before_write(row.name, copies, folder)
         self._check_disk(folder, copies.size)
-        self._records.delete(folder + _ARRIVED)
+        self._records.delete(folder + ARRIVED)
         path = posixpath.join(folder, name_of(wanted))
         self._records.create_empty(path, FOLDER if wanted.kind in (VOLUME, LAYER) else wanted.kind)
         return path
@@ -113,26 +93,27 @@ class ReceivedCopies:
     def note_arrival(self, path):
         """A transfer into a path has ended. If that is part of a standby copy, later changes are not the fleet's."""
         folder = posixpath.dirname(path)
-        if posixpath.dirname(posixpath.dirname(folder)).endswith('/' + _HOME):
-            self._records.delete(folder + _ARRIVED)
-            self._records.write_new(folder + _ARRIVED, str(now_ns(self._clock)))
+        if posixpath.dirname(posixpath.dirname(folder)).endswith('/' + HOME):
+            self._records.delete(folder + ARRIVED)
+            self._records.write_new(folder + ARRIVED, str(now_ns(self._clock)))
 
     def mark_if_changed(self, name, copy):
         """Record in the ring if somebody has changed the StandbyCopy on this host. Returns whether that is so. Slow with many files."""
         folder, files = folder_of(self._engine, name, copy.slot), self._records
         # Older versions did not note the time.
-        files.write_new(folder + _ARRIVED, str(now_ns(self._clock)))
-        arrived = files.read_text(folder + _ARRIVED)
+        files.write_new(folder + ARRIVED, str(now_ns(self._clock)))
+        arrived = files.read_text(folder + ARRIVED)
         if copy.is_changed or not arrived.isdigit() or files.kind(folder) == MISSING:
             return copy.is_changed
         # The search may have taken so long that the folder has received the copy after the next.
-        if not files.changed_here_since(folder, int(arrived)) or files.read_text(folder + _ARRIVED) != arrived:
+        if not files.changed_here_since(folder, int(arrived)) or files.read_text(folder + ARRIVED) != arrived:
             return False
         change_copies(self._store, name, lambda copies: copies.marked_changed(self._host, copy))
         return True
 
-    def restore(self, name, request, instance, filled):
-        """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash.
+    def restore(self, name, request, instance, filled, reuse: Reuse):
+        """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash,
+        unless it has taken the files of the copy. Then another host has the same.
 
         :param instance: id of the workload that was created. :param filled: called with the path of each volume, folder or file when it is complete.
         :raises EngineError: there is no complete and unchanged copy here.
@@ -147,29 +128,45 @@ class ReceivedCopies:
         former = kept(self._store, self._key, name, copy.spec_hash).request['containers']
         # A deployment has discarded the writable layers of the containers that it has replaced.
         replaced = set(map(_hash_of, request['containers'])).difference(map(_hash_of, former))
+        parts = []
         for _number, each in copied_data(request):
             if each.kind == LAYER and each.container in dict(replaced):
                 continue
             path, there = self._place_of(folder, each, copied_data(request)), each.on_host(containers)
             if self._records.kind(path) != MISSING and there:
-                self._transfer.copy_back(path, there)
-                if each.kind != LAYER:
-                    filled(there)
+                parts.append((each, path, there))
             elif each.kind != LAYER:
                 raise EngineError('The copy of the data of %s on %s is incomplete: %s is missing' % (name, self._host, each))
+        data = [(each, path, there) for each, path, there in parts if each.kind != LAYER]
+        is_taken = any(reuse.fits(path, there) for _each, path, there in data) and reuse.give_up(name, copies, [str(each[0]) for each in data])
+        if is_taken:
+            self._taken.put(name, copy.slot)
+        for each, path, there in parts:
+            if not (is_taken and each.kind != LAYER and reuse.take(path, there)):
+                self._transfer.copy_back(path, there)
+            if each.kind != LAYER:
+                filled(there)
         self._workloads.data.flush()
+
+    def confirm(self, name, generation, wanted):
+        """Whether this host has a complete and unchanged copy of a generation. Arguments as for ``has_complete_copy``. Slow with many files."""
+        copy = copies_of(self._store, name).hosts.get(self._host)
+        return copy is not None and copy.generation == generation and not self.mark_if_changed(name, copy) and self.has_complete_copy(name, wanted)
 
     def restore_project(self, plan, request):
         """Fill a large project folder from the standby copy with which a workload has started here. What another project or a person has there stays.
 
         :return: why that failed, or ''.
         """
-        copy = copies_of(self._store, plan.name).hosts.get(self._host) if plan.data and not is_copied(plan) else None
-        if copy is None:
+        if not plan.data or is_copied(plan):
+            return ''
+        copy = copies_of(self._store, plan.name).hosts.get(self._host)
+        slot = copy.slot if copy is not None else self._taken.entries().get(plan.name)
+        if slot is None:
             return ''
         known, found = self._workloads.data.projects.entries(), []
         for _number, each in project_data(request):
-            path = posixpath.join(folder_of(self._engine, plan.name, copy.slot), name_of(each))
+            path = posixpath.join(folder_of(self._engine, plan.name, slot), name_of(each))
             if self._records.kind(path) != MISSING and known.get(each.path, {}).get('move') == plan.id:
                 found.append((path, each))
         try:
@@ -191,7 +188,7 @@ class ReceivedCopies:
         copy = copies_of(self._store, name).hosts.get(self._host)
         if copy is None or copy.is_changed:
             return False
-        return all(self._records.kind(folder_of(self._engine, name, copy.slot, _file_name(part))) != MISSING for part in wanted)
+        return all(self._records.kind(folder_of(self._engine, name, copy.slot, file_name(part))) != MISSING for part in wanted)
 
 
 def _hash_of(container):
@@ -212,11 +209,6 @@ def project_data(request):
 def now_ns(clock):
     """The end of the present millisecond, in nanoseconds since the epoch."""
     return (clock.wall() + 1) * 10 ** 6
-
-
-def next_slot(complete):
-    """The folder for the next copy. :param complete: the StandbyCopy on that host, or None."""
-    return 1 - complete.slot if complete is not None else 0
 
 
 def is_copied(plan):

@@ -15,7 +15,7 @@ from ...lib.problems.problem import Problem
 from ...model import HostRow
 from .. import texts
 from ..verdict import Verdict
-from .received import next_slot
+from .folders import next_slot
 
 _AGAIN_S = 60.0
 # Interrupted copies are a problem only if none succeeds for this long.

@@ -137,7 +137,7 @@ class SshTransfer:
             if is_paused and syncs_later and patches.spool(partial(check_time, row.host, ends_at)):
                 return rsync(patches.notes)
             sent = 0
-            # Before a first round, the other host has nothing. And only rsync tells the reasons of a refusal apart.
+            # Before a first round, the other host has nothing.
             if since_ns or patches.former:
                 with session() as patching:
                     patches.send(patching.ask, not is_urgent)
@@ -246,16 +246,19 @@ class SshTransfer:
             raise EngineError('The logs of %s on %s cannot be read: %s' % (name, row.host, output or 'ssh exited with status %d' % done.returncode))
         return done.stdout.decode('utf-8', 'replace')
 
-    def call(self, row, method, /, **params):
+    def call(self, row, method, /, limit_s=None, **params):
         """The result of a method that the watcher on the host of ``row`` offers to other hosts.
 
-        Unlike a request through the ring, it may have several megabytes, and its answer comes at once.
+        Unlike a request through the ring, it may have several megabytes, and its answer comes at once. :param limit_s: the longest wait.
 
         :raises EngineError: the host does not answer, or has a version that cannot do this. :raises RingfleetError: the error that it returned.
         """
         with self._ssh(row) as command:
-            done = subprocess.run([*command, '-l', USER, row.address, 'call'], input=envelope.request(method, params).encode('utf-8'),
-                                  capture_output=True, check=False)
+            try:
+                done = subprocess.run([*command, '-l', USER, row.address, 'call'], input=envelope.request(method, params).encode('utf-8'),
+                                      capture_output=True, check=False, timeout=limit_s)
+            except subprocess.TimeoutExpired as exc:
+                raise TransferTimeout('%s has not answered within %d s' % (row.host, limit_s)) from exc
         if done.returncode:
             raise refusal(row.host, done.stderr.decode('utf-8', 'replace'), done.returncode)
         return envelope.parse_answer(done.stdout.decode('utf-8'))

@@ -18,7 +18,7 @@ from ...cluster.membership import Membership
 from ...cluster.standby_copies import StandbyCopies, change_copies, copies_of
 from ...data.ledger import Ledger
 from ...data.standby.controller import StandbyCopier
-from ...data.standby.received import folder_of
+from ...data.standby.folders import folder_of
 from ...engine.interface import Engine
 from ...errors import NoSuchContainer
 from ...model import WorkloadRow

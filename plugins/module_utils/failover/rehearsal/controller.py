@@ -17,7 +17,7 @@ from ...cluster.last_pass import LastPass
 from ...cluster.load.engine_watch import EngineWatch
 from ...cluster.membership import Membership
 from ...cluster.standby_copies import copies_of
-from ...data.standby.received import folder_of
+from ...data.standby.folders import folder_of
 from ...engine.interface import Engine
 from ...errors import Conflict
 from ...lib.clock import Clock

@@ -112,6 +112,14 @@ def is_mount_point(path: str) -> bool:
     return os.path.ismount(path) or real in mounted_below(real)
 
 
+def is_on_one_mount(path: str, other: str) -> bool:
+    """Whether both exist, and a file can be renamed from one folder into the other."""
+    try:
+        return _mount_id(path) == _mount_id(other)
+    except OSError:
+        return False
+
+
 def _mount_id(path: str) -> int:
     with descriptor(path) as file:
         return mount_of(file)

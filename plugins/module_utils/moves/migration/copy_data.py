@@ -16,6 +16,7 @@ from ...data.blocks.block_sender import is_move
 from ...data.ledger import Ledger
 from ...data.sender import Sender
 from ...data.standby.received import ReceivedCopies
+from ...data.standby.reuse import Reuse, may_reuse
 from ...errors import EngineError, MoveRefused
 from ...model import WorkloadRow
 from ...store.recent_rows import RecentRows
@@ -32,7 +33,8 @@ class Destinations:
     """Where the data of other hosts may arrive on this one. :param restoring: as data.history.fetch.Fetcher.path_for."""
 
     def __init__(self, *, host: str, key: bytes, projects: ProjectFolders, received: ReceivedCopies, store: RecentRows, workloads: Workloads,
-                 restoring: Callable[[str, str], str]):
+                 restoring: Callable[[str, str], str], reuse: Reuse):
+        self._reuse = reuse
         self._restoring = restoring
         self._host = host
         self._key = key
@@ -63,12 +65,15 @@ class Destinations:
         waits = is_open and move.target_step == state_machine.CREATED and move.source_step != state_machine.STOPPED
         if not waits or (plan.source, plan.target) != (source, self._host):
             raise MoveRefused('Move %s does not wait for data from %s' % (ident, source))
-        data = moved_with(kept(self._store, self._key, plan.name, plan.spec_hash).request)
+        request = kept(self._store, self._key, plan.name, plan.spec_hash).request
+        data = moved_with(request)
         if number >= len(data):
             raise MoveRefused('Move %s has no data with the number %d' % (ident, number))
         path = data[number].on_host(self._workloads.inspect(move.instance))
         if not path:
             raise MoveRefused('The Docker engine of %s does not show where it keeps the %s of a container' % (self._host, data[number].kind))
+        if data[number].kind not in (LAYER, LOG) and may_reuse(plan, request):
+            self._reuse.before_move(plan.name, data[number], path)
         return path
 
 
@@ -110,6 +115,8 @@ class DataCopier:
             is_compared = is_last and not each.read_only and each.kind != LOG and (each.kind != LAYER or path and self._records.children(path))
             if path and (is_compared or self._workloads.data.has_changed(each, path, since_ns if same_clock else 0)):
                 paths[number] = path
+        # The target may have begun with the files of an old copy. Each has changed since the first nanosecond.
+        since_ns = since_ns or int(may_reuse(plan, request))
         sent = self._sender.send(self._members.row(plan.target), plan.id, paths, since_ns, progress=self._sender.noting(plan), is_last=is_last and same_clock)
         self._check_folders(plan)
         return sent

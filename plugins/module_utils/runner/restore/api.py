@@ -16,7 +16,7 @@ from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import keep_newest
+from ...cluster.standby_copies import StandbyCopies, all_copies, copies_of, keep_newest
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
@@ -127,7 +127,7 @@ class HistoryApi:
             self._jobs.start('read', self._read_recent)
         history = self._recent if recent else self._catalogue.read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
-        heads = self._timelines.heads()
+        heads, copies = self._timelines.heads(), all_copies(self._store)
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
                 'at_risk': self._at_risk(history, heads,
                                          owned & {_checked(name)} if name else owned),
@@ -135,7 +135,8 @@ class HistoryApi:
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
-                                 history, each in owned, [] if recent else self._ranges(points))
+                                 history, each in owned, [] if recent else self._ranges(points),
+                                 copies.get(each, StandbyCopies()))
                     for each, points in sorted(history.by_name().items())]}
 
     def _ranges(self, points: Sequence[Point]) -> list[tuple[int, int]]:
@@ -323,7 +324,8 @@ class HistoryApi:
                                                        self._clock.zone()) else None
         unused = self._ranges([point]) if in_place and not until else []
         return {'name': name, 'now_at': now,
-                'point': dict(shown_point(point, history), version=version.version),
+                'point': dict(shown_point(point, history), version=version.version,
+                              may_lack_write=copies_of(self._store, name).may_lack_write(point)),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
                 'version': found.version.id if found.version else '', 'is_rollback': rollback,
                 'host': self._host_for(row, point) if in_place else self._host,
@@ -466,7 +468,7 @@ def _is_due(copy: Point | None, history: History) -> bool:
 
 
 def _application(points: Sequence[Point], branch: Branch, history: History,
-                 exists: bool, exact: Sequence[tuple[int, int]]) -> Answer:
+                 exists: bool, exact: Sequence[tuple[int, int]], copies: StandbyCopies) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
     name, own = branch.head.name, {each.id for each in branch.past}
     runs = {(as_deployed(run) if run[0].step else run[0]).id: run for run in deployments(points)}
@@ -480,6 +482,7 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
             shown.append(dict(shown_point(each, history), health=last.health, changes=last.changes,
                               next_version=following.version if following and is_replaced else '',
                               version_label=labels.of(each),
+                              may_lack_write=copies.may_lack_write(each),
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following
     return {

@@ -13,7 +13,7 @@ import posixpath
 from collections.abc import Callable, Mapping
 
 from ...data.history.manifest import files_in
-from ...data.standby.received import name_of
+from ...data.standby.folders import name_of
 from ...names import LABEL_CONFIG_HASH, LABEL_DEPENDS_ON, LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
 from ...workloads.data import Data
 from ...workloads.pinned import left_out

@@ -15,7 +15,7 @@ from ...data.history.fetch import Fetcher
 from ...data.history.manifest import files_in
 from ...data.history.points import image_key
 from ...data.history.restic import IMAGE_FILE
-from ...data.standby.received import name_of
+from ...data.standby.folders import name_of
 from ...data.version import mounted_by
 from ...errors import HistoryError
 from ...lib.files.folders import parents

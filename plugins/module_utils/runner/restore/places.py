@@ -15,7 +15,8 @@ from dataclasses import replace
 
 from ...cluster.spec_store import Spec
 from ...data.history.manifest import files_in, packed_paths
-from ...data.standby.received import copied_data, name_of
+from ...data.standby.folders import name_of
+from ...data.standby.received import copied_data
 from ...data.transfer.ssh import SshTransfer
 from ...data.version import mounted_by
 from ...engine.interface import Engine, Inspected

@@ -21,7 +21,7 @@ from ...data.history.manifest import Manifest
 from ...data.history.points import VERSION, Point, streams_of
 from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader
-from ...data.standby.received import name_of
+from ...data.standby.folders import name_of
 from ...data.wal.replay.replayer import Duplicate, Replayer
 from ...data.wal.replay.timeline import next_timeline, note_timeline
 from ...engine import images

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.block_sender import MissedWrite
+from simulator.fixtures import history
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.standby import fleet_with, write
 
@@ -68,6 +69,22 @@ def test_the_copies_are_in_doubt_at_once(fleet, trouble):
     host.transfer.missed = MissedWrite("/volume/table", 0, 1 if trouble == "clock" else host.clock.wall())
     fleet.run(6)
     assert reasons(fleet) == {"it may lack a write"}
+
+
+def test_the_points_of_that_time_are_marked():
+    fleet = history.fleet_with_history()
+    history.backup(fleet)
+    history.skip(fleet, 4000)
+    history.write(fleet["h1"], "doubtful")
+    history.backup(fleet)
+    miss(fleet["h1"])
+    fleet.run(70)
+    history.backup(fleet)
+    newest, doubtful, *_others, first = history.points(fleet)
+    assert [each["may_lack_write"] for each in (newest, doubtful, first)] == [False, True, False]
+    assert [doubtful["id"] in line for line in ringfleet(fleet["h2"], "history", "shop").splitlines() if "may be damaged" in line][0]
+    for point in (doubtful, first):
+        assert ("may be damaged" in ringfleet(fleet["h2"], "restore", "shop", "--to", point["id"], "--dry-run")) == (point is doubtful)
 
 
 def test_a_copy_that_is_under_way_does_not_count(fleet):

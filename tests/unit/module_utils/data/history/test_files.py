@@ -14,7 +14,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import Spec
 from ansible_collections.ringfleet.core.plugins.module_utils.data.history.manifest import files_in
-from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import name_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import name_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.former_files import FilePlan
 from ansible_collections.ringfleet.core.plugins.module_utils.runner.restore.journal import Journal, Restore

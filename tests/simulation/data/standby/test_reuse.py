@@ -1,0 +1,163 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A failover takes the files of its copy, and a move those of the older folder, where that is safe."""
+
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import reuse
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
+from simulator.fixtures.exclusive import power_off
+from simulator.fixtures.standby import VOLUME, fail_over, fleet_with, read, write
+
+
+@pytest.fixture
+def fleet(monkeypatch):
+    """Both folders of both backup hosts have a copy. The newer one has "row 2"."""
+    monkeypatch.setattr(reuse, "LEAST_BYTES", 1)
+    fleet = fleet_with()
+    write(fleet["h1"], "row 2")
+    fleet.run(310)
+    return fleet
+
+
+def known(fleet):
+    return copies_of(fleet["h2"].watcher.store, "db").hosts
+
+
+def stored(host):
+    """The rows in its standby folders."""
+    return sorted(text for path, text in host.host_files.content.items() if path.startswith(folder_of(host.engine, "db")) and text.startswith("row"))
+
+
+def backups(fleet):
+    return fleet["h2"], fleet["h3"]
+
+
+def test_a_failover_takes_the_files_of_its_copy_and_the_other_host_keeps_its_own(fleet):
+    for host in backups(fleet):
+        def copy_back(path, new, without=(), _real=host.transfer.copy_back):
+            assert without
+            _real(path, new, without)
+
+        host.transfer.copy_back = copy_back
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    [other] = [each for each in backups(fleet) if each is not host]
+    assert (read(host), stored(host), host.name in known(fleet)) == ("row 2", ["row 1"], False)
+    assert "row 2" in stored(other)
+    fleet.run(400)
+    assert not [each for each in host.call("fleet.status")["problems"] if "changed" in each or "gone" in each]
+
+
+def give_no_answer(host, _other):
+    host.transfer.call = Mock(side_effect=EngineError("no answer"))
+
+
+def change_the_others_copy(host, other):
+    def call(*arguments, _real=host.transfer.call, **params):
+        if arguments[1] == reuse.CONFIRM:
+            other.host_files.write(folder_of(other.engine, "db", known(host.fleet)[other.name].slot, "volume rows", "stray"), "x")
+        return _real(*arguments, **params)
+
+    host.transfer.call = call
+
+
+def let_the_other_give_up_meanwhile(host, other):
+    def call(*arguments, _real=host.transfer.call, **params):
+        answer = _real(*arguments, **params)
+        if arguments[1] == reuse.CONFIRM and other.name in (copies := known(host.fleet)):
+            assert other.watcher.reuse._drop("db", copies[other.name], host.name, copies[host.name])
+        return answer
+
+    host.transfer.call = call
+
+
+def hold(host, _other):
+    host.settings["history_percent"] = 20
+    host.boot()
+    host.watcher.keeper._store_point = Mock(side_effect=HistoryError("the repository is full"))
+    host.watcher.holds.take("db", known(host.fleet)[host.name], "manual")
+
+
+OBSTACLES = {
+    "no answer": give_no_answer, "changed": change_the_others_copy, "both at once": let_the_other_give_up_meanwhile, "a point waits": hold,
+    "reflinks": lambda host, _other: setattr(host.host_files, "has_reflinks", True),
+    "another disk": lambda host, _other: setattr(host.host_files, "has_one_mount", False)}
+
+
+@pytest.mark.parametrize("obstacle", OBSTACLES)
+def test_otherwise_a_failover_keeps_its_copy(fleet, obstacle):
+    for pair in (backups(fleet), backups(fleet)[::-1]):
+        OBSTACLES[obstacle](*pair)
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert (read(host), stored(host), host.name in known(fleet)) == ("row 2", ["row 1", "row 2"], True)
+
+
+def test_a_failover_keeps_a_copy_that_is_newer_than_the_other(fleet):
+    def copy(row, *given, _real=fleet["h1"].transfer.copy, **options):
+        if row.host == "h3":
+            raise EngineError("refused")
+        return _real(row, *given, **options)
+
+    fleet["h1"].transfer.copy = copy
+    write(fleet["h1"], "row 3")
+    fleet.run(310)
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert (host.name, read(host), stored(host)) == ("h2", "row 3", ["row 2", "row 3"])
+
+
+def test_if_it_fails_with_the_files_the_other_host_starts_its_copy(fleet):
+    crashed = []
+    for host in backups(fleet):
+        def move_content(*_folders, host=host):
+            crashed.append(host)
+            raise EngineError("an error of its disk")
+
+        host.host_files.move_content = move_content
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert len(crashed) == 1 and host is not crashed[0]
+    assert (read(host), stored(host)) == ("row 2", ["row 1", "row 2"])
+
+
+def move(fleet):
+    """To h2. Returns what the volume there had when each transfer began, and the time since which it compared."""
+    transfer, seen = fleet["h1"].transfer, []
+
+    def replace(path, files, _real=fleet["h2"].host_files.replace):
+        seen[-1] = (read(fleet["h2"]), seen[-1]) if VOLUME.startswith(path) else None
+        _real(path, files)
+
+    def copy(row, ident, number, path, since_ns, _real=transfer.copy, **options):
+        seen.append(since_ns)
+        return _real(row, ident, number, path, since_ns, **options)
+
+    transfer.copy, fleet["h2"].host_files.replace = copy, replace
+    write(fleet["h1"], "row 3")
+    fleet["h2"].call("move.ask", name="db", target="h2")
+    assert read(fail_over(fleet)) == "row 3"
+    return next(filter(None, seen))
+
+
+def test_a_move_begins_with_the_older_folder_and_compares_all_of_it(fleet):
+    assert move(fleet) == ("row 1", 1)
+    assert stored(fleet["h2"]) == ["row 2"]
+
+
+@pytest.mark.parametrize("obstacle", ["transfer", "another disk"])
+def test_otherwise_a_move_sends_all(fleet, obstacle):
+    host = fleet["h2"]
+    if obstacle == "transfer":
+        host.host_files.delete(folder_of(host.engine, "db", 1 - known(fleet)["h2"].slot) + ".arrived")
+    else:
+        host.host_files.has_one_mount = False
+    assert move(fleet) == (None, 1)
+    assert stored(host) == ["row 1", "row 2"]
