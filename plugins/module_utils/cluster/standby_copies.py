@@ -72,6 +72,8 @@ class StandbyCopy(FromDict):
     # How the pause has found its changes, and why it has compared large files whole.
     way: str = ''
     obstacle: str = ''
+    # How often a move has taken files from the other folder.
+    emptied: int = 0
 
     @classmethod
     def from_dict(cls, data):
@@ -104,8 +106,6 @@ class StandbyCopies(FromDict):
     last_changes_ms: int | None = None
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
-    # The arguments of each call of ``doubted``, in wall-clock milliseconds.
-    missed: tuple = ()
 
     @classmethod
     def from_dict(cls, data):
@@ -165,14 +165,13 @@ class StandbyCopies(FromDict):
         now = self.hosts.get(host)
         return replace(self, hosts={**self.hosts, host: replace(now, is_changed=True)}) if now is not None and now.slot == copy.slot else self
 
-    def doubted(self, after, found_at):
-        """The same after their source has missed a write between two times. All count as changed: any file in their folders may once have been patched."""
-        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) for host, each in self.hosts.items()},
-                       missed=(*self.missed, [after, found_at]))
+    def doubted(self):
+        """The same after their source has missed a write. All count as changed: any file in their folders may once have been patched."""
+        return replace(self, hosts={host: replace(each, is_changed=True, way=DOUBTED) for host, each in self.hosts.items()})
 
-    def may_lack_write(self, point):
-        """Whether a restore point was made from a copy that may have lacked one."""
-        return point.has_data and any(after <= point.taken_at <= found_at for after, found_at in self.missed)
+    def emptied(self, host, copy):
+        """The same before a move takes files from the other folder of a StandbyCopy. A copy into that folder that is under way then does not count."""
+        return replace(self, hosts={**self.hosts, host: replace(copy, emptied=copy.emptied + 1)}) if self.hosts.get(host) == copy else self
 
     def marked_unreplayable(self, host, copy, failure):
         """The same after the replay onto a StandbyCopy on a host has failed."""

@@ -94,7 +94,7 @@ from ..data.standby.controller import StandbyCopier
 from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
-from ..data.standby.reuse import CONFIRM, Reuse
+from ..data.standby.reuse import Reuse
 from ..data.upkeep import Upkeep
 from ..data.wal.handover import LogHandover
 from ..data.wal.logs import FleetLogs
@@ -145,6 +145,7 @@ from ..failover.rehearsal.refusals import FleetRefusals, Refusals
 from ..failover.rehearsal.remembering import RememberingEngine
 from ..failover.reschedule import Rescheduler
 from ..failover.room import Room
+from ..failover.second_copy import SecondCopy
 from ..guard.orders import ContactTerms
 from ..jobs.api import JobApi
 from ..jobs.hosts import RunHosts
@@ -1396,8 +1397,9 @@ class Watcher:
                 self.project_files, self.participant, self.shelf, self.fetcher, self.run_hosts,
                 self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover):
             self.peer_api.register(part)
-        self.peer_api.add(CONFIRM, self.received.confirm,
-                          {'name': str, 'generation': int, 'wanted': list})
+        self.peer_api.register(SecondCopy(
+            heard_at=self.heartbeats.heard_at, host=self.host, received=self.received,
+            refusals=self.refusals, scheduler=self.scheduler, store=self.store))
         self.peer_api.add(
             UNCOPIED, lambda name: self.lookups.changed_files(self.lookups.row_of(name)),
             {'name': str})

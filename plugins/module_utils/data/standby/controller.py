@@ -14,6 +14,7 @@ from logging import Logger
 from ...cluster.detector.detector import FailureDetector
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
+from ...cluster.missed_writes import note_missed_write
 from ...cluster.record import revised
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import BLOCKS, FILES, SNAPSHOT, StandbyCopies, StandbyCopy, all_copies, change_copies, copies_of, keep_newest
@@ -139,6 +140,8 @@ class StandbyCopier:
         self._budget = quiescer.budget
         self._trial = PauseTrial(clock=clock, log=log, quiescer=quiescer, sender=sender, settings=settings, to_all=self._to_all)
         self._ending = False
+        # The last MissedWrite that the ring has got.
+        self._published = None
 
     def problems(self):
         """{(workload, backup): the Problem of its last copy}."""
@@ -237,6 +240,9 @@ class StandbyCopier:
         """Start a job for each workload of which a copy is due."""
         self.end_pauses()
         self._one_offs.run()
+        if (missed := self._sender.missed_write()) != self._published:
+            note_missed_write(self._store, self._host, missed.after, missed.found_at)
+            self._published = missed
         if self._quiescer.must_tidy:
             return
         view, backups, now = self._last_pass.view, self._detector.own_backups(), self._clock.monotonic()
@@ -400,7 +406,7 @@ class StandbyCopier:
         """
         missed = self._sender.missed_write()
         if missed and self._filled.entries().get(row.name, {}).get(_DOUBTED) != missed.found_at:
-            change_copies(self._store, row.name, lambda copies: copies.doubted(missed.after, missed.found_at))
+            change_copies(self._store, row.name, StandbyCopies.doubted)
             self._filled.put(row.name, {_DOUBTED: missed.found_at})
         return missed
 

@@ -111,12 +111,12 @@ class ReceivedCopies:
         change_copies(self._store, name, lambda copies: copies.marked_changed(self._host, copy))
         return True
 
-    def restore(self, name, request, instance, filled, reuse: Reuse):
+    def restore(self, name, request, instance, filled, reuse: Reuse | None):
         """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash,
         unless it has taken the files of the copy. Then another host has the same.
 
         :param instance: id of the workload that was created. :param filled: called with the path of each volume, folder or file when it is complete.
-        :raises EngineError: there is no complete and unchanged copy here.
+        :param reuse: None if the copy must stay. :raises EngineError: there is no complete and unchanged copy here.
         """
         copies = copies_of(self._store, name)
         copy = copies.hosts.get(self._host)
@@ -138,7 +138,8 @@ class ReceivedCopies:
             elif each.kind != LAYER:
                 raise EngineError('The copy of the data of %s on %s is incomplete: %s is missing' % (name, self._host, each))
         data = [(each, path, there) for each, path, there in parts if each.kind != LAYER]
-        is_taken = any(reuse.fits(path, there) for _each, path, there in data) and reuse.give_up(name, copies, [str(each[0]) for each in data])
+        fits = reuse is not None and any(reuse.fits(path, there) for _each, path, there in data)
+        is_taken = fits and reuse.give_up(name, copies, [str(each) for each, _path, _there in data])
         if is_taken:
             self._taken.put(name, copy.slot)
         for each, path, there in parts:
@@ -147,11 +148,6 @@ class ReceivedCopies:
             if each.kind != LAYER:
                 filled(there)
         self._workloads.data.flush()
-
-    def confirm(self, name, generation, wanted):
-        """Whether this host has a complete and unchanged copy of a generation. Arguments as for ``has_complete_copy``. Slow with many files."""
-        copy = copies_of(self._store, name).hosts.get(self._host)
-        return copy is not None and copy.generation == generation and not self.mark_if_changed(name, copy) and self.has_complete_copy(name, wanted)
 
     def restore_project(self, plan, request):
         """Fill a large project folder from the standby copy with which a workload has started here. What another project or a person has there stays.

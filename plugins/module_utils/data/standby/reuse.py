@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from logging import Logger
 from typing import Any
 
@@ -19,7 +20,6 @@ from ...engine.interface import Engine
 from ...engine.labels import standby_s
 from ...errors import FilesError, RingfleetError
 from ...model import FAILOVER, HostRow, MovePlan
-from ...names import WITNESS
 from ...store.interface import Store
 from ...workloads.data import Data
 from ...workloads.host_files import FOLDER, MISSING, HostFiles
@@ -75,10 +75,17 @@ class Reuse:
             return
         folder = folder_of(self._engine, name, next_slot(copy))
         path = posixpath.join(folder, name_of(data))
+
+        def take() -> bool:
+            change_copies(self._store, name, lambda found: found.emptied(self._host, copy))
+            now = copies_of(self._store, name).hosts.get(self._host)
+            return now == replace(copy, emptied=copy.emptied + 1) and bool(
+                self._files.move_content(path, new))
+
         # A copy that the move has overtaken may still be writing there.
         if self._files.kind(folder + ARRIVED) != MISSING and self.fits(path, new):
             try:
-                self._unless_held(name, copies, folder, lambda: self._files.move_content(path, new))
+                self._unless_held(name, copies, folder, take)
             except FilesError as exc:
                 self._log.warning('application %s: its move sends more than needed: %s', name, exc)
 
@@ -110,8 +117,7 @@ class Reuse:
     def _confirms(self, row: HostRow, name: str, copies: StandbyCopies,
                   wanted: Sequence[str]) -> bool:
         own, theirs = copies.hosts[self._host], copies.hosts.get(row.host, StandbyCopy())
-        if row.host == self._host or row.state != NORMAL or WITNESS in row.facts or (
-                theirs.generation != own.generation):
+        if row.host == self._host or row.state != NORMAL or theirs.generation != own.generation:
             return False
         try:
             return bool(self._transfer.call(row, CONFIRM, limit_s=_CONFIRM_S, name=name,

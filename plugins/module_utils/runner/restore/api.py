@@ -14,9 +14,10 @@ from ...cluster.host_states import DOWN, NORMAL
 from ...cluster.locks.lock import lock_of
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
+from ...cluster.missed_writes import MissedWrites, missed_writes
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
-from ...cluster.standby_copies import StandbyCopies, all_copies, copies_of, keep_newest
+from ...cluster.standby_copies import keep_newest
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
 from ...data.history.catalogue import Catalogue, History
@@ -127,7 +128,7 @@ class HistoryApi:
             self._jobs.start('read', self._read_recent)
         history = self._recent if recent else self._catalogue.read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
-        heads, copies = self._timelines.heads(), all_copies(self._store)
+        heads, missed = self._timelines.heads(), missed_writes(self._store)
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
                 'at_risk': self._at_risk(history, heads,
                                          owned & {_checked(name)} if name else owned),
@@ -136,7 +137,7 @@ class HistoryApi:
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
                                  history, each in owned, [] if recent else self._ranges(points),
-                                 copies.get(each, StandbyCopies()))
+                                 missed)
                     for each, points in sorted(history.by_name().items())]}
 
     def _ranges(self, points: Sequence[Point]) -> list[tuple[int, int]]:
@@ -325,7 +326,7 @@ class HistoryApi:
         unused = self._ranges([point]) if in_place and not until else []
         return {'name': name, 'now_at': now,
                 'point': dict(shown_point(point, history), version=version.version,
-                              may_lack_write=copies_of(self._store, name).may_lack_write(point)),
+                              may_lack_write=_may_lack_write(point, missed_writes(self._store))),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
                 'version': found.version.id if found.version else '', 'is_rollback': rollback,
                 'host': self._host_for(row, point) if in_place else self._host,
@@ -467,8 +468,12 @@ def _is_due(copy: Point | None, history: History) -> bool:
     return copy is not None and copy.why != PERIODIC and copy.id not in history.places
 
 
+def _may_lack_write(point: Point, missed: MissedWrites) -> bool:
+    return point.has_data and missed.covers(point.host, point.taken_at)
+
+
 def _application(points: Sequence[Point], branch: Branch, history: History,
-                 exists: bool, exact: Sequence[tuple[int, int]], copies: StandbyCopies) -> Answer:
+                 exists: bool, exact: Sequence[tuple[int, int]], missed: MissedWrites) -> Answer:
     """``next_version``: the images that have replaced those of a point before a deployment."""
     name, own = branch.head.name, {each.id for each in branch.past}
     runs = {(as_deployed(run) if run[0].step else run[0]).id: run for run in deployments(points)}
@@ -482,7 +487,7 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
             shown.append(dict(shown_point(each, history), health=last.health, changes=last.changes,
                               next_version=following.version if following and is_replaced else '',
                               version_label=labels.of(each),
-                              may_lack_write=copies.may_lack_write(each),
+                              may_lack_write=_may_lack_write(each, missed),
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following
     return {

@@ -12,6 +12,10 @@ from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_cop
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import reuse
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import VOLUME as VOLUME_KIND
+from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
+from simulator.engine_socket import stop_docker
+from simulator.fixtures.dead_docker import impatient
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.standby import VOLUME, fail_over, fleet_with, read, write
 
@@ -114,6 +118,25 @@ def test_a_failover_keeps_a_copy_that_is_newer_than_the_other(fleet):
     assert (host.name, read(host), stored(host)) == ("h2", "row 3", ["row 2", "row 3"])
 
 
+def test_a_failover_keeps_its_copy_if_the_other_host_may_not_run_the_application(monkeypatch):
+    monkeypatch.setattr(reuse, "LEAST_BYTES", 1)
+    fleet = fleet_with(**{"ringfleet.require": "host!=h3"})
+    fleet.run(100)
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert (host.name, read(host), stored(host)) == ("h2", "row 1", ["row 1"])
+
+
+def test_a_host_whose_docker_has_failed_still_sends_its_newest_data(monkeypatch):
+    monkeypatch.setattr(reuse, "LEAST_BYTES", 1)
+    fleet = impatient(fleet_with())
+    fleet.run(100)
+    write(fleet["h1"], "row 2")
+    stop_docker(fleet["h1"])
+    host = fail_over(fleet)
+    assert read(host) == "row 2" and [stored(each) for each in backups(fleet)] == [["row 1"], ["row 1"]]
+
+
 def test_if_it_fails_with_the_files_the_other_host_starts_its_copy(fleet):
     crashed = []
     for host in backups(fleet):
@@ -150,6 +173,23 @@ def move(fleet):
 def test_a_move_begins_with_the_older_folder_and_compares_all_of_it(fleet):
     assert move(fleet) == ("row 1", 1)
     assert stored(fleet["h2"]) == ["row 2"]
+
+
+def test_a_copy_into_the_folder_that_a_move_has_emptied_does_not_count(fleet):
+    host, before = fleet["h2"], known(fleet)["h2"]
+
+    def copy(row, *given, _real=fleet["h1"].transfer.copy, **options):
+        sent = _real(row, *given, **options)
+        if row.host == "h3" and not known(fleet)["h2"].emptied:
+            host.watcher.reuse.before_move("db", Data(VOLUME_KIND, "/var/lib/db", "db", volume="rows"), "/of a move that is aborted")
+        return sent
+
+    fleet["h1"].transfer.copy = copy
+    write(fleet["h1"], "row 3")
+    fleet.run_until(lambda: known(fleet)["h2"].emptied, 400)
+    assert (known(fleet)["h2"].number, stored(host)) == (before.number, ["row 2"])
+    fleet.run(70)
+    assert stored(host) == ["row 2", "row 3"]
 
 
 @pytest.mark.parametrize("obstacle", ["transfer", "another disk"])

@@ -146,8 +146,9 @@ class ArrivingData:
         """
         self._watch(plan, instance)
         self.folders.check(plan.id)
+        # A source that lives reads the record of the copy afterwards.
         self._received.restore(plan.name, request, instance, partial(self.note_filled, plan.id),
-                               self._reuse)
+                               None if plan.source_lives else self._reuse)
 
     def note_filled(self, ident: str, path: str) -> None:
         """A failover has written to a path. :raises EngineError: a folder was replaced."""
