@@ -16,7 +16,8 @@ import sqlite3
 import sys
 import time
 import uuid
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -29,7 +30,8 @@ from ansible_collections.ringfleet.core.plugins.module_utils.errors import Engin
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.changes import MARGIN_NS
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
-from lab.shell import run, wait_for
+from lab import databases
+from lab.shell import run, succeeds, wait_for
 from lab.traced_disk import traced_disk
 
 pytestmark = pytest.mark.lab
@@ -250,43 +252,112 @@ def frozen(processes):
             os.kill(each.pid, signal.SIGCONT)
 
 
-@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
-@pytest.mark.parametrize("options", ["defaults", "data=journal"])
-def test_each_copy_equals_its_source_at_the_pause(new_pair, monkeypatch, options):
-    pair = new_pair(options=options)
-    # So that a false alarm of the scrub would show.
-    monkeypatch.setattr(scrub, "_DAY_S", 5.0)
-    monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
-    kinds, chance = ("buffered", "mapped", "direct", "holes", "shifted", "truncated", "appended"), random.Random(1)
-    for kind in kinds:
+@contextmanager
+def writing(pair, kinds):
+    """Yields the processes."""
+    for kind in set(kinds) - {"sqlite"}:
         (pair.source / kind).write_bytes(os.urandom(SIZE))
-    writers = [multiprocessing.get_context("fork").Process(target=writer, args=(pair.source / kind, kind), daemon=True) for kind in (*kinds, "sqlite")]
+    writers = [multiprocessing.get_context("fork").Process(target=writer, args=(pair.source / kind, kind), daemon=True) for kind in kinds]
     for each in writers:
         each.start()
     try:
-        for number in range(int(os.environ.get("ROUNDS", "7"))):
-            time.sleep(chance.random() / 3)
-            if number % 10 == 5:
-                chance.choice([pair.boot_source, pair.boot_target, lambda: switch_off(pair), lambda: write(pair.target / "mapped", 0)])()
-            try:
-                pair.round()
-            except EngineError as exc:
-                # rsync gives up on a file that shrinks in each of its tries.
-                assert "read errors mapping" in str(exc)
-                with frozen(writers):
-                    pair.round()
-            assert pair.way() == (True, "") or number % 10 == 5, (number, pair.way())
-            with frozen(writers):
-                pair.pause()
-                paused = content(pair.source)
-            pair.sync()
-            assert content(pair.target) == paused, number
-            assert not pair.transfer.missed_write()
+        yield writers
         assert all(each.is_alive() for each in writers)
     finally:
         for each in writers:
             each.kill()
             each.join()
+
+
+def check_copies(pair, monkeypatch, pausing, troubles):
+    """:param pausing: returns a context in which nothing writes. :param troubles: one of them follows each tenth copy."""
+    # So that a false alarm of the scrub would show.
+    monkeypatch.setattr(scrub, "_DAY_S", 5.0)
+    monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
+    chance, troubles = random.Random(1), [pair.boot_source, pair.boot_target, lambda: switch_off(pair), *troubles]
+    for number in range(int(os.environ.get("ROUNDS", "7"))):
+        time.sleep(chance.random() / 3)
+        if number % 10 == 5:
+            chance.choice(troubles)()
+        try:
+            pair.round()
+        except EngineError as exc:
+            # rsync gives up on a file that shrinks in each of its tries.
+            assert "read errors mapping" in str(exc)
+            with pausing():
+                pair.round()
+        assert pair.way() == (True, "") or number % 10 == 5, (number, pair.way())
+        with pausing():
+            pair.pause()
+            paused = content(pair.source)
+        pair.sync()
+        assert content(pair.target) == paused, number
+        assert not pair.transfer.missed_write()
+
+
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+@pytest.mark.parametrize("options", ["defaults", "data=journal"])
+def test_each_copy_equals_its_source_at_the_pause(new_pair, monkeypatch, options):
+    pair = new_pair(options=options)
+    with writing(pair, ("buffered", "mapped", "direct", "holes", "shifted", "truncated", "appended", "sqlite")) as writers:
+        check_copies(pair, monkeypatch, lambda: frozen(writers), [lambda: write(pair.target / "mapped", 0)])
+
+
+# With small caches, both write their tables all the time.
+DATABASES = """
+database mariadb /data/mariadb --innodb-buffer-pool-size=8M &
+database postgres /data/postgres -c shared_buffers=1MB -c max_wal_size=32MB -c min_wal_size=32MB &
+until database mariadb read && database postgres read; do sleep 0.2; done
+maria() { mariadb -S /tmp/mariadb.sock mysql; }
+pg() { psql -h /tmp -U postgres -q -v ON_ERROR_STOP=1; }
+load() { while :; do echo "update t set n = n + 1 where id in ($(shuf -i 1-15000 -n 5 | paste -sd,));"; sleep 0.02; done; }
+echo "create table t (id int primary key, n int, b blob) select seq id, 0 n, random_bytes(1000) b from seq_1_to_15000" | maria
+echo "create table t as select id, 0 n, repeat(md5(id::text), 30) b from generate_series(1, 15000) id; create unique index on t (id)" | pg
+load | maria & first=$!
+load | pg &
+touch /tmp/loaded
+wait -n $first $!
+"""
+
+
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+def test_each_copy_of_real_databases_equals_its_source_at_the_pause(pair, monkeypatch):
+    device = pair.source.stat().st_dev
+    under_way = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/inflight")
+
+    @contextmanager
+    def pausing():
+        run("docker", "pause", pair.name)
+        with frozen(writers):
+            # A write that is under way may or may not be in the copy, as after a power failure.
+            wait_for("the disk", lambda: under_way.read_text().split() == ["0", "0"], 60, 0.005)
+            yield
+        run("docker", "unpause", pair.name)
+
+    def fill_the_other_disk():
+        with suppress(OSError), (pair.target / "ballast").open("wb", buffering=0) as file:
+            while True:
+                file.write(bytes(MB))
+        with (pair.source / "growing").open("ab") as file:
+            file.write(os.urandom(2 * MB))
+        with pytest.raises(EngineError):
+            pair.round(without=("ballast",))
+        (pair.target / "ballast").unlink()
+
+    with ExitStack() as stack:
+        run("mount", "-t", "tmpfs", "-o", "size=400m", "tmpfs", str(pair.target))
+        stack.callback(run, "umount", "--lazy", str(pair.target))
+        run("docker", "run", "-d", "--name", pair.name, "--network", "none", "-v", f"{pair.source}:/data", "--entrypoint", "bash", databases.ensure(),
+            "-c", DATABASES)
+        stack.callback(run, "docker", "rm", "-fv", pair.name)
+        wait_for("the load", lambda: succeeds("docker", "exec", pair.name, "test", "-e", "/tmp/loaded"), 300, 1)
+        writers = stack.enter_context(writing(pair, ["sqlite"]))
+        check_copies(pair, monkeypatch, pausing, [fill_the_other_disk])
+        fill_the_other_disk()
+        pair.round()
+        with pausing():
+            pair.copy()
+            assert content(pair.target) == content(pair.source)
 
 
 def switch_off(pair):
