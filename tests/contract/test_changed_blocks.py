@@ -327,7 +327,8 @@ def test_each_copy_of_real_databases_equals_its_source_at_the_pause(pair, monkey
 
     @contextmanager
     def pausing():
-        run("docker", "pause", pair.name)
+        # With cgroup v1, runc gives up if a process is being created.
+        wait_for("the pause", lambda: succeeds("docker", "pause", pair.name), 60)
         with frozen(writers):
             # A write that is under way may or may not be in the copy, as after a power failure.
             wait_for("the disk", lambda: under_way.read_text().split() == ["0", "0"], 60, 0.005)

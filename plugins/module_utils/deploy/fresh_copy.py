@@ -105,11 +105,11 @@ class FreshCopy:
         if obstacle := (yield from self._waiting.result(lambda: self._standby.why_no_copy(row))):
             return str(obstacle)
         took_s = self._standby.took_s.get(row.name, 0.0)
-        copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
-        # Otherwise its time follows what was written, and that is what a rollback would lose.
-        if took_s >= _QUICK_S and not is_forced and all(
-                each.way not in (BLOCKS, SNAPSHOT) for each in copies.values()):
-            return 'the last one took %d s. The option --copy waits for one' % took_s
+        if took_s >= _QUICK_S and not is_forced:
+            copies = yield from self._waiting.result(lambda: copies_of(self._store, row.name).hosts)
+            # Otherwise its time follows what was written, and that is what a rollback would lose.
+            if all(each.way not in (BLOCKS, SNAPSHOT) for each in copies.values()):
+                return 'the last one took %d s. The option --copy waits for one' % took_s
         if self._present.is_stale(row):
             # The row is about to get the edited files, and a copy would then begin again.
             self._last_pass.look_again()

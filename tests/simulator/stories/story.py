@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import io
 import random
+import re
 import traceback
 from dataclasses import replace
 from types import SimpleNamespace
@@ -293,6 +294,11 @@ class Story:
             self._promised = None
         if not row.owner or WEB not in states(fleet[row.owner]) or DB not in states(fleet[row.owner]):
             self._begin("restore --to latest")
+            # Compose's temporary container outlives a "down" that ran beside its "up".
+            if left := re.search(r"(h\d) has containers of that name which the fleet does not own: (a{12}_\S+)\. Remove", self.told[-1]):
+                self._tell("a person removes it, as restore says")
+                fleet[left[1]].engine.remove(fleet[left[1]].engine.inspect(left[2])["Id"])
+                self._begin("restore --to latest")
             if not self._site.serving():
                 raise Violation("no restore brings it back")
         elif self._promised is None or self._down_since is not None:

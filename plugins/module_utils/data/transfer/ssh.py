@@ -31,7 +31,7 @@ from ..blocks.block_sender import is_move
 from .channel import Channel
 from .holes import sparse_files
 from .local_copies import LocalCopies
-from .patching import Patching, check_time
+from .patching import Patching, check_time, is_over
 from .prefill import prefill
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
@@ -404,10 +404,6 @@ def _failure(program, status, output):
     return '%s: %s' % (text, output) if output else text
 
 
-def _is_over(ends_at):
-    return ends_at is not None and time.monotonic() >= ends_at
-
-
 def _sent(statistics):
     found = _SENT.search(statistics)
     return int(found.group(1).replace(b',', b'')) if found else 0
@@ -438,7 +434,7 @@ def _list_modified(folder, at_ns, stream, ends_at):
     with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', './%P\\0'],
                           stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
         errors = find.stderr.read().decode('utf-8', 'replace')
-    if find.returncode and _is_over(ends_at):
+    if find.returncode and is_over(ends_at):
         raise TransferTimeout('The modified files of %s cannot be listed: it took too long' % folder)
     if find.returncode:
         raise EngineError('The modified files of %s cannot be listed: %s' % (folder, errors.partition('\n')[0] or _failure('find', find.returncode, '')))

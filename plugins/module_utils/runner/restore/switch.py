@@ -23,7 +23,7 @@ from ...cluster.scheduler.placement_labels import priority
 from ...cluster.spec_store import Spec, keep, kept, kept_if_any
 from ...data.history.manifest import Manifest
 from ...data.ledger import Ledger
-from ...data.standby import received
+from ...data.standby.folders import name_of as name_in_copy
 from ...engine import images
 from ...engine.create_request import name_of
 from ...engine.failover_label import has_lease
@@ -209,9 +209,11 @@ class Switch:
         if (row.owner, row.epoch, row.instance) != (before.owner, before.epoch, before.instance):
             raise HistoryError('it has moved or was deployed meanwhile', 'Try again.')
         self._check_owner(row)
-        if any(each.id != row.instance or row.owner != self._host for each in here):
-            raise HistoryError('%s has containers of that name which the fleet does not own'
-                               % self._host, 'Remove them, or wait until they are adopted.')
+        if others := [container.name for each in here for container in each.containers
+                      if each.id != row.instance or row.owner != self._host]:
+            raise HistoryError('%s has containers of that name which the fleet does not own: %s'
+                               % (self._host, ', '.join(others)),
+                               'Remove them, or wait until they are adopted.')
         # The claim of this operation has decided between it and a deployment.
         if row.owner == self._host:
             if (lock := lock_of(row, now, but=row.deployer)) and not entry.is_partial:
@@ -361,7 +363,7 @@ class Switch:
             self._log.warning('application %s: only its last standby copy has the files inside its '
                               'former containers: %s', entry.name, exc)
         found = self._workloads.data.aside.listed().get(entry.id, {}).get('layers', {})
-        parts = {received.name_of(Data(LAYER, '', name)): path for name, path in found.items()}
+        parts = {name_in_copy(Data(LAYER, '', name)): path for name, path in found.items()}
         return replace(entry, former={**entry.former, **parts}) if entry.former else entry
 
     def _undo(self, entry: Restore) -> None:
