@@ -194,6 +194,7 @@ def test_the_content_of_a_folder_is_renamed_into_another(host, folder, tmp_path)
     new = '%s/new' % tmp_path
     host.files.create_empty(new, FOLDER)
     assert host.files.is_on_one_mount(folder, new) and host.files.move_content(folder, new)
+    assert host.files.kind(folder) == FOLDER
     assert (host.files.children(folder), host.read(new + '/conf/app.conf')) == ([], 'a = 1')
 
 

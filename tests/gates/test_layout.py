@@ -138,7 +138,7 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     call = re.compile(r"(files|records)\.(delete|rename|move_content|unpack)\(|\.copy_back\(|remove_volume")
     assert files_with(call) == [
         "data/api.py", "data/history/fetch.py", "data/history/holds.py", "data/history/keeper.py", "data/history/manifest.py",
-        "data/standby/quiesce.py", "data/standby/received.py", "data/standby/reuse.py",
+        "data/standby/loans.py", "data/standby/quiesce.py", "data/standby/received.py", "data/standby/reuse.py",
         "data/wal/logs.py", "data/wal/replay/replayer.py", "data/wal/stored.py",
         "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
         "host_state/placeholders.py", "runner/restore/former_code.py", "runner/restore/former_data.py", "runner/restore/former_files.py",

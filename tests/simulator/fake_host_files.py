@@ -37,6 +37,8 @@ class FakeHostFiles:
         # {path of a file that others cannot read: the id of its owner}
         self.private = {}
         self.has_reflinks, self.has_one_mount = False, True
+        # Folders that stay after ``move_content``.
+        self._emptied = set()
         self.disk = Room(1, 100 << 30, 200 << 30)
         # {folder: number of its creation}
         self._made = {}
@@ -146,7 +148,7 @@ class FakeHostFiles:
         return False
 
     def kind(self, path):
-        return FILE if path in self.content else FOLDER if self._below(path) else MISSING
+        return FILE if path in self.content else FOLDER if self._below(path) or any(is_below(each, (path,)) for each in self._emptied) else MISSING
 
     def identity(self, path):
         kind = self.kind(path)
@@ -300,6 +302,7 @@ class FakeHostFiles:
     def move_content(self, folder, new):
         for each in self.children(folder):
             self.rename(each, new + each[len(folder):])
+        self._emptied = (self._emptied - {new}) | {folder}
         return True
 
     def replace(self, path, files):
@@ -312,6 +315,7 @@ class FakeHostFiles:
                 del self.content[each]
 
     def delete(self, path):
+        self._emptied = {each for each in self._emptied if not is_below(each, (path,))}
         self._empty = {each for each in self._empty if not is_below(each, (path,))}
         for each in self._below(path):
             del self.content[each]

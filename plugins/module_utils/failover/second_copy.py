@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..cluster.standby_copies import copies_of
+from ..data.standby.loans import CONFIRM
 from ..data.standby.received import ReceivedCopies
-from ..data.standby.reuse import CONFIRM
 from ..model import WorkloadRow
 from ..moves.migration.cluster_snapshot import ClusterSnapshot, need_of
 from ..moves.migration.planner import choice_for

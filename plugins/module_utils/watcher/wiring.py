@@ -91,6 +91,7 @@ from ..data.sender import Sender
 from ..data.standby.api import StandbyApi
 from ..data.standby.changed_copies import ChangedCopies
 from ..data.standby.controller import StandbyCopier
+from ..data.standby.loans import Loans
 from ..data.standby.pause_gate import PauseGate
 from ..data.standby.quiesce import Quiescer
 from ..data.standby.received import ReceivedCopies
@@ -600,10 +601,12 @@ class Watcher:
             is_wanted=writer.is_wanted, new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
             records=self.records, store=self.store, transfer=self.transfer)
-        self.reuse = Reuse(
-            engine=self.engine, host=self.host, hosts=self.members.hosts, log=self.log,
-            records=self.records, store=self.store, transfer=self.transfer,
-            unless_held=self.holds.unless_held)
+        self.reuse = Reuse(engine=self.engine, host=self.host, log=self.log, records=self.records,
+                           store=self.store, unless_held=self.holds.unless_held)
+        self.loans = Loans(
+            clock=self.clock, engine=self.engine, host=self.host, hosts=self.members.hosts,
+            log=self.log, received=self.received, records=self.records, store=self.store,
+            transfer=self.transfer, unless_held=self.holds.unless_held)
         self.offsite = OffsiteCopier(
             outside.restic, writer, access=self.access, catalogue=self.catalogue,
             clock=self.clock, host=self.host, log=self.log, new_pool=self.new_pool,
@@ -656,7 +659,7 @@ class Watcher:
         self.source_record = Recorder(
             'source', store=store, clock=self.clock, host=self.host, members=self.members)
         self.arriving = ArrivingData(
-            reuse=self.reuse,
+            loans=self.loans,
             store=store, clock=self.clock, engine=self.engine, host=self.host, ledger=self.ledger,
             received=self.received, records=self.records, requests=self.requests,
             workloads=self.workloads)

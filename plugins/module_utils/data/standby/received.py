@@ -7,6 +7,7 @@ Each workload has two folders. New data goes into one while the other one keeps 
 """
 from __future__ import annotations
 
+import contextlib
 import posixpath
 from collections.abc import Callable
 from urllib.parse import quote
@@ -16,7 +17,7 @@ from ...cluster.standby_copies import StandbyCopies, change_copies, copies_of
 from ...engine.interface import Engine
 from ...errors import EngineError, MoveRefused, RingfleetError
 from ...lib.clock import Clock
-from ...lib.files.record import Record
+from ...lib.notes import Notes
 from ...model import FAILOVER, WorkloadRow
 from ...names import LABEL_CONFIG_HASH
 from ...settings import Settings
@@ -27,7 +28,6 @@ from ...workloads.workloads import Workloads
 from ..sender import BUILD_FILES
 from ..transfer.ssh import SshTransfer
 from .folders import ARRIVED, HOME, LONGEST_NAME, file_name, folder_of, name_of, next_slot
-from .reuse import Reuse
 
 
 class ReceivedCopies:
@@ -35,8 +35,8 @@ class ReceivedCopies:
 
     def __init__(self, *, clock: Clock, engine: Engine, free_disk: Callable[[], int], host: str, key: bytes, records: HostFiles, settings: Settings,
                  store: Store, transfer: SshTransfer, workloads: Workloads, before_write: Callable[[str, StandbyCopies, str], None]):
-        # {workload: the slot of the last copy that a failover has taken}. Its project folder is still there.
-        self._taken = Record(records, 'taken-slots')
+        # {workload whose folders take no transfer now: True}
+        self._closed = Notes()
         self._before_write = before_write
         self._clock = clock
         self._engine = engine
@@ -67,6 +67,8 @@ class ReceivedCopies:
         row = self._store.read(WorkloadRow, rows[0].name) if rows else None
         if row is None or (row.owner, row.instance, row.move) != (source, instance, ''):
             raise MoveRefused('%s does not own the application %s, or it is moving' % (source, instance[:12]))
+        if self._closed.get(row.name):
+            raise MoveRefused('A failover of %s is using its copy on %s' % (row.name, self._host))
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         wanted = dict(copied_data(request) + project_data(request)).get(number)
         if wanted is None:
@@ -79,6 +81,15 @@ class ReceivedCopies:
         path = posixpath.join(folder, name_of(wanted))
         self._records.create_empty(path, FOLDER if wanted.kind in (VOLUME, LAYER) else wanted.kind)
         return path
+
+    @contextlib.contextmanager
+    def closed(self, name):
+        """No transfer into the folders of a workload begins while the context is open."""
+        self._closed.put(name, True)
+        try:
+            yield
+        finally:
+            self._closed.drop(name)
 
     def _check_disk(self, folder, size):
         """:raises MoveRefused: the disk has no room. :param size: bytes of the whole copy. An older one in the folder gives its place to it."""
@@ -111,12 +122,11 @@ class ReceivedCopies:
         change_copies(self._store, name, lambda copies: copies.marked_changed(self._host, copy))
         return True
 
-    def restore(self, name, request, instance, filled, reuse: Reuse | None):
-        """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash,
-        unless it has taken the files of the copy. Then another host has the same.
+    def restore(self, name, request, instance, filled, borrow):
+        """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash.
 
         :param instance: id of the workload that was created. :param filled: called with the path of each volume, folder or file when it is complete.
-        :param reuse: None if the copy must stay. :raises EngineError: there is no complete and unchanged copy here.
+        :param borrow: as Loans.lend, without its plan. :raises EngineError: there is no complete and unchanged copy here.
         """
         copies = copies_of(self._store, name)
         copy = copies.hosts.get(self._host)
@@ -138,26 +148,23 @@ class ReceivedCopies:
             elif each.kind != LAYER:
                 raise EngineError('The copy of the data of %s on %s is incomplete: %s is missing' % (name, self._host, each))
         data = [(each, path, there) for each, path, there in parts if each.kind != LAYER]
-        fits = reuse is not None and any(reuse.fits(path, there) for _each, path, there in data)
-        is_taken = fits and reuse.give_up(name, copies, [str(each) for each, _path, _there in data])
-        if is_taken:
-            self._taken.put(name, copy.slot)
+        borrowed = borrow(copies, {path: there for _each, path, there in data}, [str(each) for each, _path, _there in data])
         for each, path, there in parts:
-            if not (is_taken and each.kind != LAYER and reuse.take(path, there)):
+            if path not in borrowed:
                 self._transfer.copy_back(path, there)
             if each.kind != LAYER:
                 filled(there)
         self._workloads.data.flush()
 
-    def restore_project(self, plan, request):
+    def restore_project(self, plan, request, borrowed=None):
         """Fill a large project folder from the standby copy with which a workload has started here. What another project or a person has there stays.
 
-        :return: why that failed, or ''.
+        :param borrowed: as Loans.slot. :return: why that failed, or ''.
         """
         if not plan.data or is_copied(plan):
             return ''
         copy = copies_of(self._store, plan.name).hosts.get(self._host)
-        slot = copy.slot if copy is not None else self._taken.entries().get(plan.name)
+        slot = copy.slot if copy is not None else borrowed
         if slot is None:
             return ''
         known, found = self._workloads.data.projects.entries(), []

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
-from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import reuse
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import loans, reuse
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError, MoveRefused
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import VOLUME as VOLUME_KIND
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
 from simulator.engine_socket import stop_docker
@@ -65,7 +66,7 @@ def give_no_answer(host, _other):
 
 def change_the_others_copy(host, other):
     def call(*arguments, _real=host.transfer.call, **params):
-        if arguments[1] == reuse.CONFIRM:
+        if arguments[1] == loans.CONFIRM:
             other.host_files.write(folder_of(other.engine, "db", known(host.fleet)[other.name].slot, "volume rows", "stray"), "x")
         return _real(*arguments, **params)
 
@@ -75,8 +76,8 @@ def change_the_others_copy(host, other):
 def let_the_other_give_up_meanwhile(host, other):
     def call(*arguments, _real=host.transfer.call, **params):
         answer = _real(*arguments, **params)
-        if arguments[1] == reuse.CONFIRM and other.name in (copies := known(host.fleet)):
-            assert other.watcher.reuse._drop("db", copies[other.name], host.name, copies[host.name])
+        if arguments[1] == loans.CONFIRM and other.name in (copies := copies_of(host.watcher.store, "db")).hosts:
+            assert other.watcher.loans._drop("db", {}, copies, host.name)
         return answer
 
     host.transfer.call = call
@@ -149,6 +150,59 @@ def test_if_it_fails_with_the_files_the_other_host_starts_its_copy(fleet):
     host = fail_over(fleet)
     assert len(crashed) == 1 and host is not crashed[0]
     assert (read(host), stored(host)) == ("row 2", ["row 1", "row 2"])
+
+
+def runs(fleet):
+    return [host for host, state, _ident in fleet.copies("db") if state == "running" and fleet[host].alive]
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+def test_the_files_of_a_failover_that_does_not_start_become_its_copy_again(fleet, is_written):
+    for host in backups(fleet):
+        def take_back(plan, host=host, _real=host.watcher.loans.take_back):
+            if is_written and read(host):
+                fleet.time.pass_(1)
+                write(host, "row of a stranger")
+            _real(plan)
+
+        host.engine.refuses_start.add("db")
+        host.watcher.loans.take_back = take_back
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: fleet.row("db").previous in ("h2", "h3"))
+    first = fleet[fleet.row("db").previous]
+    fleet.run(5)
+    assert (first.name in known(fleet), stored(first)) == ((False, ["row 1"]) if is_written else (True, ["row 1", "row 2"]))
+    if not is_written:
+        first.engine.refuses_start.clear()
+        fleet.run_until(lambda: runs(fleet))
+        assert (runs(fleet), read(first)) == ([first.name], "row 2")
+
+
+def test_a_restart_of_the_watcher_does_not_cost_the_copy(fleet):
+    for host in backups(fleet):
+        def sync(host=host):
+            if read(host) and not host.crashes:
+                host.fuse.at = ("put_move", "before")
+
+        host.host_files.sync = sync
+    power_off(fleet["h1"])
+    host = fail_over(fleet)
+    assert [each for each in backups(fleet) if each.crashes] == [host] and read(host) == "row 2"
+
+
+def test_no_copy_arrives_while_files_are_renamed(fleet):
+    refused = []
+    for host in backups(fleet):
+        def move_content(*folders, host=host, _real=host.host_files.move_content):
+            with pytest.MonkeyPatch.context() as patched, pytest.raises(MoveRefused, match="is using its copy"):
+                patched.setattr(host.watcher.received._store, "read", lambda _kind, _name: replace(fleet.row("db"), move=""), raising=False)
+                host.watcher.received.arriving_path("h1", fleet.row("db").instance, 0)
+            refused.append(host)
+            return _real(*folders)
+
+        host.host_files.move_content = move_content
+    power_off(fleet["h1"])
+    assert [fail_over(fleet)] == refused
 
 
 def move(fleet):

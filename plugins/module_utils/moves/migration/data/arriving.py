@@ -18,8 +18,8 @@ from typing import Any
 from ....cluster.standby_copies import change_copies, copies_of
 from ....data import texts
 from ....data.ledger import Ledger
+from ....data.standby.loans import Loans
 from ....data.standby.received import ReceivedCopies, is_copied, now_ns
-from ....data.standby.reuse import Reuse
 from ....engine.interface import Engine
 from ....engine.layer import NEVER
 from ....errors import EngineError, FilesError, MoveRefused, RingfleetError
@@ -45,8 +45,8 @@ class ArrivingData:
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, ledger: Ledger,
                  received: ReceivedCopies, records: HostFiles, requests: Requests,
-                 reuse: Reuse, store: RecentRows, workloads: Workloads) -> None:
-        self._reuse = reuse
+                 loans: Loans, store: RecentRows, workloads: Workloads) -> None:
+        self.loans = loans
         self._clock = clock
         self._engine = engine
         self._host = host
@@ -146,9 +146,8 @@ class ArrivingData:
         """
         self._watch(plan, instance)
         self.folders.check(plan.id)
-        # A source that lives reads the record of the copy afterwards.
         self._received.restore(plan.name, request, instance, partial(self.note_filled, plan.id),
-                               None if plan.source_lives else self._reuse)
+                               partial(self.loans.lend, plan))
 
     def note_filled(self, ident: str, path: str) -> None:
         """A failover has written to a path. :raises EngineError: a folder was replaced."""

@@ -73,6 +73,7 @@ class Creation:
             return instance
         copy, replay = StandbyCopy(), None
         if plan.data and not is_copied(plan):
+            self._arriving.loans.take_back(plan)
             copy = copies_of(self._store, plan.name).hosts.get(self._host, copy)
             replay = self._failover_data.fill(plan, request, instance, copy)
         if data := data_in(request):

@@ -16,6 +16,7 @@ from ansible_collections.ringfleet.core.plugins.module_utils import settings
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.spec_store import keep, spec_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.sender import Sender
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.received import ReceivedCopies
+from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.loans import Loans
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.reuse import Reuse
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.ids import new_id
 from ansible_collections.ringfleet.core.plugins.module_utils.moves.migration.aborts.late_changes import LateChanges
@@ -89,7 +90,8 @@ class Host:
             restoring=lambda _ident, _name: '', start_refusal=lambda *_workload: '', last_pass=LastPass(lambda: None),
             **{each: getattr(others, each) for each in OTHERS})
         parts.received = wired(ReceivedCopies, parts, store=self.store, before_write=lambda *_copy: None)
-        parts.reuse = wired(Reuse, parts, store=self.store, hosts=ring.hosts, unless_held=lambda *given: given[-1]())
+        parts.reuse = wired(Reuse, parts, store=self.store, unless_held=lambda *given: given[-1]())
+        parts.loans = wired(Loans, parts, store=self.store, hosts=ring.hosts, unless_held=lambda *given: given[-1]())
         parts.source_record, parts.target_record = wired(Recorder, parts, 'source'), wired(Recorder, parts, 'target')
         for part, kind in PARTS.items():
             setattr(parts, part, wired(kind, parts))

@@ -157,7 +157,7 @@ def test_a_long_path_in_a_copy_of_version_1_0_is_found_unless_it_is_ambiguous(ri
     h2.host_files.write(former + '/file', 'text')
     request = {'data': [Data('folder', path).to_dict() for path in paths], 'containers': []}
     with contextlib.nullcontext() if is_found else pytest.raises(EngineError, match='incomplete'):
-        h2.parts.received.restore('web', request, h2.engine.run('web', 'web:1'), [].append)
+        h2.parts.received.restore('web', request, h2.engine.run('web', 'web:1'), [].append, lambda *_: [])
     assert h2.others.transfer.copy_back.mock_calls == [call(former, paths[0])] * is_found
 
 
@@ -268,5 +268,5 @@ def test_data_with_a_long_path_is_found_under_its_present_name(ring, h2):
     data = Data('folder', LONG)
     path = '%s/web/0/%s' % (HOME, standby_data.name_of(data))
     h2.host_files.write(path + '/file', 'text')
-    h2.parts.received.restore('web', {'data': [data.to_dict()], 'containers': []}, h2.engine.run('web', 'web:1'), [].append)
+    h2.parts.received.restore('web', {'data': [data.to_dict()], 'containers': []}, h2.engine.run('web', 'web:1'), [].append, lambda *_: [])
     h2.others.transfer.copy_back.assert_called_once_with(path, LONG)
