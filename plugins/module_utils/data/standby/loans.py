@@ -3,20 +3,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lends the files of the complete copy on this host to a failover, which then need not copy them.
 
-Meanwhile the ring knows no copy here. If the failover does not start, they come back.
+The ring forgets that copy first, and for good: only its source may say that a copy is complete.
+If the failover does not start, the host that has confirmed the same copy steps in.
 """
 
 from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import replace
 from logging import Logger
 
 from ...cluster.host_states import NORMAL
 from ...cluster.standby_copies import StandbyCopies, StandbyCopy, change_copies, copies_of
 from ...engine.interface import Engine
-from ...errors import FilesError, RingfleetError
+from ...errors import EngineError, RingfleetError
 from ...lib.clock import Clock
 from ...lib.files.record import Record
 from ...model import HostRow, MovePlan
@@ -24,7 +24,7 @@ from ...store.interface import Store
 from ...workloads.host_files import FOLDER, HostFiles
 from ..transfer.ssh import SshTransfer
 from . import reuse
-from .folders import ARRIVED, folder_of
+from .folders import folder_of
 from .received import ReceivedCopies, now_ns
 
 CONFIRM = 'standby.confirm'
@@ -49,16 +49,18 @@ class Loans:
         self._store = store
         self._transfer = transfer
         self._unless_held = unless_held
-        # {application: its last loan}. ``move``: the id of the failover. ``copy``: its StandbyCopy.
-        # ``parts``: as for ``lend``. ``at_ns``: when they were renamed. ``arrived``: that file.
+        # {id of a failover: its loan}. ``copy``: the StandbyCopy. ``parts``: as for ``lend``, those
+        # that were renamed; None meanwhile. ``at_ns``: the fleet's last change of all that.
         self._record = Record(records, 'loans')
 
     def lend(self, plan: MovePlan, copies: StandbyCopies, parts: Mapping[str, str],
              wanted: Sequence[str]) -> list[str]:
-        """Returns the paths in the copy whose content it has renamed.
+        """Returns the paths in the copy whose content it has renamed. Can be repeated.
 
         :param parts: {path in the copy: that of the new data}. :param wanted: their Data, as texts.
         """
+        if self._host not in copies.hosts:
+            return self._resume(plan, parts)
         name, files, copy = plan.name, self._files, copies.hosts[self._host]
         folder = folder_of(self._engine, name, copy.slot)
         parts = {path: new for path, new in parts.items() if reuse.fits(files, path, new)}
@@ -69,14 +71,22 @@ class Loans:
             return []
         other = next((each.host for each in self._hosts()
                       if self._confirms(each, name, copies, wanted)), '')
-        loan = {'move': plan.id, 'copy': copy.to_dict(), 'parts': {}, 'at_ns': 0,
-                'arrived': files.read_text(folder + ARRIVED)}
+        if not other:
+            return []
+        for path, new in parts.items():
+            # The owner, permissions and attributes of the folder itself.
+            self._transfer.copy_back(path, new, ('*',))
+        loan = {'copy': copy.to_dict(), 'parts': {}, 'at_ns': now_ns(self._clock)}
+        self._record.put(plan.id, loan)
         with self._received.closed(name):
-            if not other or not self._unless_held(
-                    name, copies, folder, lambda: self._drop(name, loan, copies, other)):
+            if not self._unless_held(name, copies, folder, lambda: self._drop(name, copies, other)):
                 return []
-            parts = {path: new for path, new in parts.items() if self._rename(path, new)}
-            self._record.put(name, {**loan, 'parts': parts, 'at_ns': now_ns(self._clock)})
+            self._record.put(plan.id, {**loan, 'parts': None})
+            parts = {path: new for path, new in parts.items() if files.move_content(path, new)}
+        loan = {**loan, 'parts': parts, 'at_ns': now_ns(self._clock)}
+        # After a power failure, the record must not vouch for a volume that is empty again.
+        files.sync()
+        self._record.put(plan.id, loan)
         return list(parts)
 
     def _confirms(self, row: HostRow, name: str, copies: StandbyCopies,
@@ -92,63 +102,30 @@ class Loans:
             self._log.info('application %s: %s has not confirmed its copy: %s', name, row.host, exc)
             return False
 
-    def _drop(self, name: str, loan: dict[str, object], copies: StandbyCopies, other: str) -> bool:
+    def _drop(self, name: str, copies: StandbyCopies, other: str) -> bool:
         """In one write, so that two hosts cannot rely on each other."""
         both = copies.hosts[self._host], copies.hosts[other]
-        self._record.put(name, loan)
         change_copies(self._store, name, lambda found: found.without(self._host) if (
             found.hosts.get(self._host), found.hosts.get(other)) == both else found)
         now = copies_of(self._store, name).hosts
         return self._host not in now and now.get(other) == both[1]
 
-    def _rename(self, path: str, new: str) -> bool:
-        # The owner, permissions and attributes of the folder itself.
-        self._transfer.copy_back(path, new, ('*',))
-        return bool(self._files.move_content(path, new))
+    def copy(self, plan: MovePlan) -> StandbyCopy | None:
+        """The copy that a failover has taken. What was not renamed is still in its folder."""
+        loan = self._record.entries().get(plan.id)
+        return StandbyCopy.from_dict(loan['copy']) if loan else None
 
-    def slot(self, plan: MovePlan) -> int | None:
-        """The folder of the copy that a failover has borrowed. Its other parts are still there."""
-        loan = self._record.entries().get(plan.name, {})
-        return int(loan['copy']['slot']) if loan.get('move') == plan.id else None
+    def _resume(self, plan: MovePlan, parts: Mapping[str, str]) -> list[str]:
+        """:raises EngineError: the renaming was interrupted, or something has changed since."""
+        loan, files = self._record.entries()[plan.id], self._files
+        folder = folder_of(self._engine, plan.name, loan['copy']['slot'])
+        if loan['parts'] is None or not loan['parts'].items() <= parts.items() or any(
+                files.kind(each) != FOLDER or files.changed_here_since(each, loan['at_ns'])
+                for each in (folder, *loan['parts'].values())):
+            raise EngineError('The copy of the data of %s on %s has changed since its failover '
+                              'began to rename it' % (plan.name, self._host))
+        return list(loan['parts'])
 
-    def take_back(self, plan: MovePlan) -> None:
-        """Make a copy again of what a failover has borrowed, unless anything has changed either
-        folder. Its containers must never have run. Can be repeated.
-        """
-        name, files = plan.name, self._files
-        loan = self._record.entries().get(name, {})
-        if loan.get('move') != plan.id:
-            return
-        copy = StandbyCopy.from_dict(loan['copy'])
-        folder = folder_of(self._engine, name, copy.slot)
-        with self._received.closed(name):
-            try:
-                parts = loan['parts']
-                if self._is_untouched(folder, loan['arrived'], parts, loan['at_ns']) and all(
-                        files.move_content(new, path) for path, new in parts.items()):
-                    files.sync()
-                    self._received.note_arrival(posixpath.join(folder, 'all'))
-                    self._record.put(name, {**loan, 'parts': {}, 'at_ns': now_ns(self._clock),
-                                            'arrived': files.read_text(folder + ARRIVED)})
-                    change_copies(self._store, name, lambda found: self._with(found, copy))
-            except FilesError as exc:
-                self._log.warning('application %s: its copy here is lost: %s', name, exc)
-        self._record.drop(name)
-
-    def _is_untouched(self, folder: str, arrived: str, parts: Mapping[str, str],
-                      at_ns: int) -> bool:
-        files = self._files
-        # Without that time, the renaming was interrupted.
-        if not at_ns or files.read_text(folder + ARRIVED) != arrived:
-            return False
-        return all(files.kind(each) == FOLDER and not files.changed_here_since(each, at_ns)
-                   for each in (folder, *parts.values()))
-
-    def _with(self, copies: StandbyCopies, own: StandbyCopy) -> StandbyCopies:
-        """The record of the other host tells what has happened to both copies since."""
-        same = next((each for each in copies.hosts.values()
-                     if each.generation == own.generation), None)
-        if same is None or self._host in copies.hosts:
-            return copies
-        mine = replace(same, slot=own.slot, number=own.number, emptied=own.emptied)
-        return replace(copies, hosts={**copies.hosts, self._host: mine})
+    def forget(self, ident: str) -> None:
+        """A move has ended."""
+        self._record.drop(ident)

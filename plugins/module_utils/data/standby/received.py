@@ -122,17 +122,18 @@ class ReceivedCopies:
         change_copies(self._store, name, lambda copies: copies.marked_changed(self._host, copy))
         return True
 
-    def restore(self, name, request, instance, filled, borrow):
+    def restore(self, name, request, instance, filled, borrow, taken=None):
         """Fill the volumes, folders and files of new containers that have never run with the complete copy on this host. Can be repeated after a crash.
 
         :param instance: id of the workload that was created. :param filled: called with the path of each volume, folder or file when it is complete.
-        :param borrow: as Loans.lend, without its plan. :raises EngineError: there is no complete and unchanged copy here.
+        :param borrow: as Loans.lend, without its plan. :param taken: as Loans.copy.
+        :raises EngineError: there is no complete and unchanged copy here.
         """
         copies = copies_of(self._store, name)
-        copy = copies.hosts.get(self._host)
+        copy = copies.hosts.get(self._host, taken)
         if copy is None:
             raise EngineError('%s has no complete copy of the data of %s' % (self._host, name))
-        if not copies.is_forced and self.mark_if_changed(name, copy):
+        if copy is not taken and not copies.is_forced and self.mark_if_changed(name, copy):
             raise EngineError('Somebody has changed the copy of the data of %s on %s' % (name, self._host))
         containers, folder = self._workloads.inspect(instance), folder_of(self._engine, name, copy.slot)
         former = kept(self._store, self._key, name, copy.spec_hash).request['containers']
@@ -156,20 +157,19 @@ class ReceivedCopies:
                 filled(there)
         self._workloads.data.flush()
 
-    def restore_project(self, plan, request, borrowed=None):
+    def restore_project(self, plan, request, taken=None):
         """Fill a large project folder from the standby copy with which a workload has started here. What another project or a person has there stays.
 
-        :param borrowed: as Loans.slot. :return: why that failed, or ''.
+        :param taken: as Loans.copy. :return: why that failed, or ''.
         """
         if not plan.data or is_copied(plan):
             return ''
-        copy = copies_of(self._store, plan.name).hosts.get(self._host)
-        slot = copy.slot if copy is not None else borrowed
-        if slot is None:
+        copy = copies_of(self._store, plan.name).hosts.get(self._host, taken)
+        if copy is None:
             return ''
         known, found = self._workloads.data.projects.entries(), []
         for _number, each in project_data(request):
-            path = posixpath.join(folder_of(self._engine, plan.name, slot), name_of(each))
+            path = posixpath.join(folder_of(self._engine, plan.name, copy.slot), name_of(each))
             if self._records.kind(path) != MISSING and known.get(each.path, {}).get('move') == plan.id:
                 found.append((path, each))
         try:

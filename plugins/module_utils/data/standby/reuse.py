@@ -68,11 +68,12 @@ class Reuse:
         def take() -> bool:
             change_copies(self._store, name, lambda found: found.emptied(self._host, copy))
             now = copies_of(self._store, name).hosts.get(self._host)
-            return now == replace(copy, emptied=copy.emptied + 1) and bool(
+            # A copy that the move has overtaken may still be writing there.
+            return now == replace(copy, emptied=copy.emptied + 1) and (
+                self._files.kind(folder + ARRIVED) != MISSING) and bool(
                 self._files.move_content(path, new))
 
-        # A copy that the move has overtaken may still be writing there.
-        if self._files.kind(folder + ARRIVED) != MISSING and fits(self._files, path, new):
+        if fits(self._files, path, new):
             try:
                 self._unless_held(name, copies, folder, take)
             except FilesError as exc:

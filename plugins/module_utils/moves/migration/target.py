@@ -315,7 +315,7 @@ class Target:
             return
         self._events.send(EFFECTIVE, plan.name, plan.id, 'on %s' % self._host)
         self._record.step(move, state_machine.DONE, move.target_note or self._received.restore_project(
-            plan, self._requests.of(plan), self.arriving.loans.slot(plan)))
+            plan, self._requests.of(plan), self.arriving.loans.copy(plan)))
         self._admission.arrived(move.id)
         self._forget(move)
 
@@ -332,8 +332,6 @@ class Target:
             is_unused = not copy.ran and self._ledger.check_folders(plan.name, copy.id).may_start and not self.arriving.folders.replaced(plan.id)
             with contextlib.suppress(NoSuchContainer):  # Already removed.
                 self._workloads.stop(copy.id)
-                if is_unused:
-                    self.arriving.loans.take_back(plan)
                 self._workloads.remove(copy.id)
                 if is_unused:
                     # Its data is deleted when the source has confirmed that it still has the original (data/old/proven_deletion.py).

@@ -12,9 +12,10 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import loans, reuse
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError, MoveRefused
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError, MoveRefused, StoreUnavailable
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import VOLUME as VOLUME_KIND
 from ansible_collections.ringfleet.core.plugins.module_utils.workloads.data import Data
+from simulator.crash_injection import Crash
 from simulator.engine_socket import stop_docker
 from simulator.fixtures.dead_docker import impatient
 from simulator.fixtures.exclusive import power_off
@@ -77,7 +78,7 @@ def let_the_other_give_up_meanwhile(host, other):
     def call(*arguments, _real=host.transfer.call, **params):
         answer = _real(*arguments, **params)
         if arguments[1] == loans.CONFIRM and other.name in (copies := copies_of(host.watcher.store, "db")).hosts:
-            assert other.watcher.loans._drop("db", {}, copies, host.name)
+            assert other.watcher.loans._drop("db", copies, host.name)
         return answer
 
     host.transfer.call = call
@@ -156,38 +157,68 @@ def runs(fleet):
     return [host for host, state, _ident in fleet.copies("db") if state == "running" and fleet[host].alive]
 
 
-@pytest.mark.parametrize("is_written", [False, True])
-def test_the_files_of_a_failover_that_does_not_start_become_its_copy_again(fleet, is_written):
+def test_the_files_of_a_failover_that_does_not_start_stay_and_are_no_copy(fleet):
     for host in backups(fleet):
-        def take_back(plan, host=host, _real=host.watcher.loans.take_back):
-            if is_written and read(host):
-                fleet.time.pass_(1)
-                write(host, "row of a stranger")
-            _real(plan)
-
         host.engine.refuses_start.add("db")
-        host.watcher.loans.take_back = take_back
     power_off(fleet["h1"])
     fleet.run_until(lambda: fleet.row("db").previous in ("h2", "h3"))
     first = fleet[fleet.row("db").previous]
-    fleet.run(5)
-    assert (first.name in known(fleet), stored(first)) == ((False, ["row 1"]) if is_written else (True, ["row 1", "row 2"]))
-    if not is_written:
-        first.engine.refuses_start.clear()
-        fleet.run_until(lambda: runs(fleet))
-        assert (runs(fleet), read(first)) == ([first.name], "row 2")
+    [other] = [each for each in backups(fleet) if each is not first]
+    fleet.run(600)
+    assert list(known(fleet)) == [other.name] and "row 2" in stored(other)
+    assert stored(first) == ["row 1"] and "row 2" in first.host_files.content.values()
+    other.engine.refuses_start.clear()
+    fleet.run_until(lambda: runs(fleet))
+    assert (runs(fleet), read(other)) == ([other.name], "row 2")
 
 
-def test_a_restart_of_the_watcher_does_not_cost_the_copy(fleet):
+@pytest.mark.parametrize("meanwhile", ["nothing", "a stranger writes", "the volume is emptied"])
+def test_after_a_restart_of_the_watcher_a_failover_goes_on_unless_its_files_have_changed(fleet, meanwhile):
     for host in backups(fleet):
         def sync(host=host):
-            if read(host) and not host.crashes:
+            if read(host) and not any(each.crashes for each in backups(fleet)):
                 host.fuse.at = ("put_move", "before")
 
         host.host_files.sync = sync
     power_off(fleet["h1"])
+    fleet.run_until(lambda: any(each.crashes for each in backups(fleet)))
+    [first] = [each for each in backups(fleet) if each.crashes]
+    fleet.time.pass_(1)
+    if meanwhile == "a stranger writes":
+        write(first, "row of a stranger")
+    elif meanwhile == "the volume is emptied":
+        first.host_files.delete(VOLUME)
     host = fail_over(fleet)
-    assert [each for each in backups(fleet) if each.crashes] == [host] and read(host) == "row 2"
+    assert (host is first, read(host)) == (meanwhile == "nothing", "row 2")
+
+
+# {mishap: (the part of a host, its method, the error after its call)}
+MISHAPS = {
+    "killed before the renaming": ("transfer", "copy_back", Crash()), "rsync fails": ("transfer", "copy_back", EngineError("no space left")),
+    "the ring answers late": ("store", "_cas", StoreUnavailable("timeout")), "killed in the renaming": ("host_files", "move_content", Crash())}
+
+
+@pytest.mark.parametrize("mishap", MISHAPS)
+def test_an_interrupted_failover_needs_the_other_host_only_if_it_was_renaming(fleet, mishap):
+    (part, method, error), first, needs_other = MISHAPS[mishap], [], mishap == "killed in the renaming"
+    for host, other in (backups(fleet), backups(fleet)[::-1]):
+        def fail(*given, owner=getattr(host, part), _real=getattr(getattr(host, part), method), **options):
+            setattr(owner, method, _real)
+            _real(*given, **options)
+            raise error
+
+        def restore(*given, host=host, other=other, fail=fail, _real=host.watcher.received.restore):
+            if not first:
+                first.append(host)
+                setattr(getattr(host, part), method, fail)
+                other.engine.refuses_start.update([] if needs_other else ["db"])
+            return _real(*given)
+
+        host.watcher.received.restore = restore
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: runs(fleet), 900)
+    [name] = runs(fleet)
+    assert (fleet[name] not in first, read(fleet[name])) == (needs_other, "row 2")
 
 
 def test_no_copy_arrives_while_files_are_renamed(fleet):

@@ -147,7 +147,7 @@ class ArrivingData:
         self._watch(plan, instance)
         self.folders.check(plan.id)
         self._received.restore(plan.name, request, instance, partial(self.note_filled, plan.id),
-                               partial(self.loans.lend, plan))
+                               partial(self.loans.lend, plan), self.loans.copy(plan))
 
     def note_filled(self, ident: str, path: str) -> None:
         """A failover has written to a path. :raises EngineError: a folder was replaced."""
@@ -213,6 +213,7 @@ class ArrivingData:
     def forget(self, ident: str) -> None:
         """A move has ended."""
         self.folders.forget(ident)
+        self.loans.forget(ident)
         for notes in (self._watched, self._used, self._undisturbed, self._arrivals,
                       self._recreated):
             notes.drop(ident)

@@ -73,8 +73,8 @@ class Creation:
             return instance
         copy, replay = StandbyCopy(), None
         if plan.data and not is_copied(plan):
-            self._arriving.loans.take_back(plan)
-            copy = copies_of(self._store, plan.name).hosts.get(self._host, copy)
+            copy = copies_of(self._store, plan.name).hosts.get(
+                self._host, self._arriving.loans.copy(plan) or copy)
             replay = self._failover_data.fill(plan, request, instance, copy)
         if data := data_in(request):
             local.written.record(written_in(request))
