@@ -103,10 +103,19 @@ class Loans:
             return False
 
     def _drop(self, name: str, copies: StandbyCopies, other: str) -> bool:
-        """In one write, so that two hosts cannot rely on each other."""
+        """In one write, so that two hosts cannot rely on each other.
+
+        :raises EngineError: somebody else has dropped the copy, and may be deleting it.
+        """
         both = copies.hosts[self._host], copies.hosts[other]
-        change_copies(self._store, name, lambda found: found.without(self._host) if (
-            found.hosts.get(self._host), found.hosts.get(other)) == both else found)
+
+        def without_own(found: StandbyCopies) -> StandbyCopies:
+            if self._host not in found.hosts:
+                raise EngineError('The copy of the data of %s on %s is gone' % (name, self._host))
+            is_same = (found.hosts[self._host], found.hosts.get(other)) == both
+            return found.without(self._host) if is_same else found
+
+        change_copies(self._store, name, without_own)
         now = copies_of(self._store, name).hosts
         return self._host not in now and now.get(other) == both[1]
 

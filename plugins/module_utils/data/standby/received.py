@@ -111,8 +111,9 @@ class ReceivedCopies:
     def mark_if_changed(self, name, copy):
         """Record in the ring if somebody has changed the StandbyCopy on this host. Returns whether that is so. Slow with many files."""
         folder, files = folder_of(self._engine, name, copy.slot), self._records
-        # Older versions did not note the time.
-        files.write_new(folder + ARRIVED, str(now_ns(self._clock)))
+        # Older versions did not note the time. It is also missing if the folder is receiving the copy after the next.
+        if files.kind(folder + ARRIVED) == MISSING and copies_of(self._store, name).hosts.get(self._host) == copy:
+            files.write_new(folder + ARRIVED, str(now_ns(self._clock)))
         arrived = files.read_text(folder + ARRIVED)
         if copy.is_changed or not arrived.isdigit() or files.kind(folder) == MISSING:
             return copy.is_changed

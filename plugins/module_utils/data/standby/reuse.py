@@ -18,7 +18,7 @@ from ...errors import FilesError
 from ...model import FAILOVER, MovePlan
 from ...store.interface import Store
 from ...workloads.data import Data
-from ...workloads.host_files import FOLDER, MISSING, HostFiles
+from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.workload import merged_labels
 from .folders import ARRIVED, folder_of, name_of, next_slot
 
@@ -38,8 +38,8 @@ def may_reuse(plan: MovePlan, request: dict[str, Any]) -> bool:
 
 
 def fits(files: HostFiles, path: str, new: str) -> bool:
-    """Whether the content of a folder can be renamed into another, which is empty."""
-    return files.kind(path) == FOLDER and not files.children(new) and (
+    """Whether a folder has content that can be renamed into another, which is empty."""
+    return bool(files.children(path)) and not files.children(new) and (
         bool(files.is_on_one_mount(path, new)))
 
 
@@ -75,6 +75,7 @@ class Reuse:
 
         if fits(self._files, path, new):
             try:
+                self._files.copy_permissions(path, new)
                 self._unless_held(name, copies, folder, take)
             except FilesError as exc:
                 self._log.warning('application %s: its move sends more than needed: %s', name, exc)

@@ -333,7 +333,7 @@ class Target:
             with contextlib.suppress(NoSuchContainer):  # Already removed.
                 self._workloads.stop(copy.id)
                 self._workloads.remove(copy.id)
-                if is_unused:
+                if is_unused and self.arriving.loans.copy(plan) is None:
                     # Its data is deleted when the source has confirmed that it still has the original (data/old/proven_deletion.py).
                     self._workloads.data.aside.mark_unused(copy.id, plan.id)
         if row is None or row.owner != self._host:

@@ -9,7 +9,7 @@ from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import copies_of
+from ansible_collections.ringfleet.core.plugins.module_utils.cluster.standby_copies import change_copies, copies_of
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby import loans, reuse
 from ansible_collections.ringfleet.core.plugins.module_utils.data.standby.folders import folder_of
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, HistoryError, MoveRefused, StoreUnavailable
@@ -170,6 +170,30 @@ def test_the_files_of_a_failover_that_does_not_start_stay_and_are_no_copy(fleet)
     other.engine.refuses_start.clear()
     fleet.run_until(lambda: runs(fleet))
     assert (runs(fleet), read(other)) == ([other.name], "row 2")
+    write(other, "row 3")
+    fleet.run(1500)
+    assert first.name in known(fleet) and "row 2" not in stored(first) + [read(other)] and "row 2" in first.host_files.content.values()
+
+
+def test_a_copy_that_is_being_deleted_is_not_renamed(fleet):
+    for host in backups(fleet):
+        def call(*arguments, host=host, _real=host.transfer.call, **params):
+            answer = _real(*arguments, **params)
+            if arguments[1] == loans.CONFIRM and answer:
+                change_copies(host.watcher.store, "db", lambda found: found.without(host.name))
+                host.host_files.delete(folder_of(host.engine, "db"))
+            return answer
+
+        host.transfer.call = call
+    power_off(fleet["h1"])
+    assert read(fail_over(fleet)) == "row 2"
+
+
+def test_a_late_look_at_a_former_copy_does_not_hide_the_transfer_into_its_folder(fleet):
+    host, former = fleet["h2"], replace(known(fleet)["h2"], slot=1 - known(fleet)["h2"].slot)
+    host.watcher.received.arriving_path("h1", fleet.row("db").instance, 0)
+    host.watcher.received.mark_if_changed("db", former)
+    assert folder_of(host.engine, "db", former.slot) + ".arrived" not in host.host_files.content
 
 
 @pytest.mark.parametrize("meanwhile", ["nothing", "a stranger writes", "the volume is emptied"])
@@ -256,8 +280,21 @@ def move(fleet):
 
 
 def test_a_move_begins_with_the_older_folder_and_compares_all_of_it(fleet):
+    files = fleet["h2"].host_files
+    calls = Mock(move_content=Mock(side_effect=files.move_content))
+    files.copy_permissions, files.move_content = calls.copy_permissions, calls.move_content
     assert move(fleet) == ("row 1", 1)
+    # Otherwise other users of the host could read the files.
+    assert [each[0] for each in calls.mock_calls[:2]] == ["copy_permissions", "move_content"]
     assert stored(fleet["h2"]) == ["row 2"]
+
+
+def test_the_second_round_of_a_move_does_not_touch_an_empty_volume(fleet):
+    host = fleet["h2"]
+    host.host_files.copy_permissions = Mock()
+    for new in ("/of the first round", "/empty"):
+        host.watcher.reuse.before_move("db", Data(VOLUME_KIND, "/var/lib/db", "db", volume="rows"), new)
+    assert (host.host_files.copy_permissions.call_count, known(fleet)["h2"].emptied) == (1, 1)
 
 
 def test_a_copy_into_the_folder_that_a_move_has_emptied_does_not_count(fleet):
