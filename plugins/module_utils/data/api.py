@@ -187,6 +187,8 @@ class DataApi:
             needed = (
                 'a failover of %s, which runs on %s' % (name, owner) if mine and owner else ''
             )
+            # The ring has forgotten a copy whose files a failover is renaming.
+            is_used = row is not None and row.move_to == self._host
             found.append(
                 {
                     'copy': ('wal/' if kind == LOG else 'standby/') + name,
@@ -197,7 +199,8 @@ class DataApi:
                     'delete_at': 0,
                     'paths': {folder: folder},
                     'needed': needed,
-                    'last': self._why_last(owner) if needed else '',
+                    'last': 'its application is moving here' if is_used else (
+                        self._why_last(owner) if needed else ''),
                 }
             )
         return found

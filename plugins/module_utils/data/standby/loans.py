@@ -50,7 +50,7 @@ class Loans:
         self._transfer = transfer
         self._unless_held = unless_held
         # {id of a failover: its loan}. ``copy``: the StandbyCopy. ``parts``: as for ``lend``, those
-        # that were renamed; None meanwhile. ``at_ns``: the fleet's last change of all that.
+        # that were renamed. ``at_ns``: the fleet's last change of all that; 0 during the renaming.
         self._record = Record(records, 'loans')
 
     def lend(self, plan: MovePlan, copies: StandbyCopies, parts: Mapping[str, str],
@@ -81,7 +81,7 @@ class Loans:
         with self._received.closed(name):
             if not self._unless_held(name, copies, folder, lambda: self._drop(name, copies, other)):
                 return []
-            self._record.put(plan.id, {**loan, 'parts': None})
+            self._record.put(plan.id, {**loan, 'parts': parts, 'at_ns': 0})
             parts = {path: new for path, new in parts.items() if files.move_content(path, new)}
         loan = {**loan, 'parts': parts, 'at_ns': now_ns(self._clock)}
         # After a power failure, the record must not vouch for a volume that is empty again.
@@ -128,7 +128,12 @@ class Loans:
         """:raises EngineError: the renaming was interrupted, or something has changed since."""
         loan, files = self._record.entries()[plan.id], self._files
         folder = folder_of(self._engine, plan.name, loan['copy']['slot'])
-        if loan['parts'] is None or not loan['parts'].items() <= parts.items() or any(
+        is_same = loan['parts'].items() <= parts.items()
+        if is_same and not loan['at_ns']:
+            # So that the old data of this failover is whole.
+            for path, new in loan['parts'].items():
+                files.move_content(path, new)
+        if not is_same or not loan['at_ns'] or any(
                 files.kind(each) != FOLDER or files.changed_here_since(each, loan['at_ns'])
                 for each in (folder, *loan['parts'].values())):
             raise EngineError('The copy of the data of %s on %s has changed since its failover '

@@ -245,6 +245,37 @@ def test_an_interrupted_failover_needs_the_other_host_only_if_it_was_renaming(fl
     assert (fleet[name] not in first, read(fleet[name])) == (needs_other, "row 2")
 
 
+def test_the_old_data_of_an_interrupted_renaming_is_whole(fleet):
+    fleet["h1"].host_files.write(VOLUME + "-log", "log 2")
+    fleet.run(310)
+    for host in backups(fleet):
+        def move_content(folder, new, files=host.host_files, _real=host.host_files.move_content):
+            files.move_content, first = _real, files.children(folder)[0]
+            files.rename(first, new + first[len(folder):])
+            raise Crash()
+
+        host.host_files.move_content = move_content
+    power_off(fleet["h1"])
+    fleet.run_until(lambda: runs(fleet), 900)
+    [host] = [each for each in backups(fleet) if each.crashes]
+    [old] = [tuple(each["paths"].values()) for each in host.call("data.info")["data"] if each["kind"] == "left behind"]
+    assert sorted(text for path, text in host.host_files.content.items() if path.startswith(old)) == ["log 2", "row 2"]
+
+
+def test_nobody_deletes_a_copy_while_its_files_are_renamed(fleet):
+    refused = []
+    for host in backups(fleet):
+        def move_content(*folders, host=host, _real=host.host_files.move_content):
+            with pytest.raises(MoveRefused, match="is moving here"):
+                host.call("data.delete", copy="standby/db")
+            refused.append(host)
+            return _real(*folders)
+
+        host.host_files.move_content = move_content
+    power_off(fleet["h1"])
+    assert [fail_over(fleet)] == refused
+
+
 def test_no_copy_arrives_while_files_are_renamed(fleet):
     refused = []
     for host in backups(fleet):
