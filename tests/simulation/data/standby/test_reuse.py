@@ -226,7 +226,10 @@ MISHAPS = {
 def test_an_interrupted_failover_needs_the_other_host_only_if_it_was_renaming(fleet, mishap):
     (part, method, error), first, needs_other = MISHAPS[mishap], [], mishap == "killed in the renaming"
     for host, other in (backups(fleet), backups(fleet)[::-1]):
-        def fail(*given, owner=getattr(host, part), _real=getattr(getattr(host, part), method), **options):
+        owner = getattr(host, part)
+        real = getattr(owner, method)
+
+        def fail(*given, owner=owner, _real=real, **options):
             setattr(owner, method, _real)
             _real(*given, **options)
             raise error
