@@ -50,9 +50,10 @@ def _measure(lab, database, mb):
     folders = []
 
     def is_routine():
-        now = [each["folder"] for each in _copies(database) if each["size"] > mb * 1e6][:1]
+        now = [each["folder"] for each in _copies(database)][:1]
         folders.extend(now if now != folders[-1:] else ())
-        return len(folders) > 3
+        # The first may be from before the growth.
+        return len(folders) > 4
 
     lab.until(is_routine, "copies into both folders", 3000)
     began, seen = time.time(), []
@@ -63,8 +64,9 @@ def _measure(lab, database, mb):
     lab.wait_for_move(target.call("move.ask", name=database.name, target=target.name)["id"], 3000)
     database.host = target
     down_s = _down_s(database)
-    line = (f"{mb} MB: paused for {median(pauses):.2f} s, at most {max(pauses):.2f} s; longest gap of the client {gap_s:.1f} s; copies at most "
-            f"{max(each['age_s'] for each in seen)} s old; a move {down_s:.1f} s down, stop and rsync {by_hand_s:.1f} s ({down_s / by_hand_s:.2f})")
+    line = (f"{seen[-1]['size'] / 1e6:.0f} MB: paused for {median(pauses):.2f} s, at most {max(pauses):.2f} s; "
+            f"longest gap of the client {gap_s:.1f} s; copies at most {max(each['age_s'] for each in seen)} s old; "
+            f"a move {down_s:.1f} s down, stop and rsync {by_hand_s:.1f} s ({down_s / by_hand_s:.2f})")
     print("  " + line, flush=True)
     return line
 
