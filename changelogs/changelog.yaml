@@ -1398,40 +1398,40 @@ releases:
           it a tag with a version.
         - An application with a database in no volume waits for its host instead of
           failing over empty. Move the database into a volume, or set the label ``ringfleet.volumes=empty``.
+        - The volume of a service in a profile is data, also without a container.
+          Without ``ringfleet.standby``, its application waits for a failed host.
+          If it is only a cache, give that service the label ``ringfleet.volumes=empty``.
         - '``ringfleet compose`` refuses to build an older source than the last one.
           Update the checkout, or set ``RINGFLEET_OVERWRITE=1``.'
-        - The volume of a service in a profile is data, also without a container. Without
-          ``ringfleet.standby``, its application waits for a failed host. If it is
-          only a cache, give that service the label ``ringfleet.volumes=empty``.
         - '``rollback`` refuses if a read-only mount of over 1 GiB in the project''s
           folder has changed. Mount media from another folder, or use ``restore``.'
       bugfixes:
-        - A restore left data as it was if that was inside a large read-only mount.
-          Such a folder is now restored and moved as a whole.
-        - An application stays down if its host fails seconds after ``docker stop``
-          or ``docker rm -f``.
         - A checkout of large mounted code no longer keeps a failover from its host.
           It is put aside.
-        - '``status`` was well although the only host with a new copy lacked the image.'
-        - A rollback ran a finished job again if its container had been removed.
-        - The automatic rollback no longer starts a service that a person has stopped
-          during the deployment.
+        - A data folder that is a symbolic link stays one after a move back.
         - A host without the group of ``deploy_group`` reports that, and its other
           problems.
-        - A data folder that is a symbolic link stays one after a move back.
         - A move no longer undoes a slow ``docker stop``, a stop on the new host,
           or a late start.
         - A project whose ``docker compose up`` was interrupted is restarted and copied
           again. After a reboot it used to stay down, without a problem in ``status``.
+        - A restore left data as it was if that was inside a large read-only mount.
+          Such a folder is now restored and moved as a whole.
+        - A rollback ran a finished job again if its container had been removed.
+        - An application stays down if its host fails seconds after ``docker stop``
+          or ``docker rm -f``.
         - Docker no longer starts an application at boot while the disk with its data
           is missing.
+        - The automatic rollback no longer starts a service that a person has stopped
+          during the deployment.
         - The automatic rollback passes over a version that has crashed in its first
           minute. It knows the last good version after a move or failover too.
+        - '``status`` was well although the only host with a new copy lacked the image.'
       minor_changes:
-        - The problem ``volume-left-out`` names a volume that failovers and restore
-          points lack.
         - Rollbacks and restores take back mounted code of up to 1 GiB in the project's
           folder.
+        - The problem ``volume-left-out`` names a volume that failovers and restore
+          points lack.
         - '``rollback --with-data`` also undoes a migration by plain ``docker compose
           run``.'
       release_summary: The fleet recovers from an interrupted Compose, keeps the data
@@ -1443,42 +1443,90 @@ releases:
   2.2.0:
     changes:
       bugfixes:
+        - A move that a restart of the watcher had interrupted could miss a write
+          through mmap.
+        - A restart of the watcher during the copy before ``ringfleet compose run``
+          was reported as an internal error.
+        - A rollback, also the automatic one, could give up with "changed by another
+          writer" while the new version kept crashing.
+        - A service that Watchtower has removed and not created again is reported,
+          and a missing service stays a problem after a move.
         - An application whose pause cannot end within ``standby_pause_s`` was frozen
           for that long every minute, and got no copy. The pause is now tried out
           while it runs, and ``status`` says how long it would take.
-        - A service that Watchtower has removed and not created again is reported,
-          and a missing service stays a problem after a move.
         - An interrupted deployment of a project that was removed since ends.
-        - A rollback, also the automatic one, could give up with "changed by another
-          writer" while the new version kept crashing.
-        - A restart of the watcher during the copy before ``ringfleet compose run``
-          was reported as an internal error.
-        - Inline secrets and configs could be missing after a failover if ``ringfleet
-          compose`` had run on a host whose clock was up to 2 s behind, if the
-          container had written over 50 files, or after a recovery by ``start.sh``.
         - If the clock was set back while no backup host answered, the stream of PostgreSQL's
           log looked current.
-        - A move that a restart of the watcher had interrupted could miss a write through
-          mmap.
+        - Inline secrets and configs could be missing after a failover if ``ringfleet
+          compose`` had run on a host whose clock was up to 2 s behind, if the container
+          had written over 50 files, or after a recovery by ``start.sh``.
       minor_changes:
-        - The pauses of periodic copies take at most 2 % of the time, with any period.
-          ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
-          follows it. To keep a short period despite long pauses, set that label.
-        - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
-          application with standby copies will be down.'
-        - '``history`` is faster with thousands of deployments.'
+        - A failover renames the files of a large copy instead of copying them, if
+          the other backup host has the same. A move to a backup host sends only what
+          its older copy lacks.
         - Deployments of large images are faster. The watcher runs ``docker diff``
           only for containers into which files were copied.
         - On ext4, copies and moves read and send only the changed blocks of large
           files. ``ringfleet copies`` names the way of each application. The protocol
           is new, so upgrade all hosts together.
-        - A failover renames the files of a large copy instead of copying them, if the
-          other backup host has the same. A move to a backup host sends only what its
-          older copy lacks.
-        - The copy before a deployment is no longer skipped for the size of such data.
         - PostgreSQL's log is sent when it is written, not every 0.1 s.
+        - The copy before a deployment is no longer skipped for the size of such data.
+        - The pauses of periodic copies take at most 2 % of the time, with any period.
+          ``status`` shows a stretched period, and the default ``ringfleet.standby.max_age``
+          follows it. To keep a short period despite long pauses, set that label.
+        - '``history`` is faster with thousands of deployments.'
+        - '``ringfleet move`` and the module ``migrate`` say beforehand how long an
+          application with standby copies will be down.'
       release_summary: On ext4, the pause of a copy and the downtime of a move follow
         what was written.
     fragments:
       - 2.2.0.yml
     release_date: '2027-01-08'
+  2.3.0:
+    changes:
+      bugfixes:
+        - A failover that went on with an interrupted renaming could replace a file
+          that somebody had written meanwhile.
+        - A change of mounted code could be missed if it came within milliseconds of
+          a scan.
+        - Copies of large files could raise the watcher's memory to its limit.
+        - Deleting standby copies with ``delete-data`` could leave a partial first copy
+          or restore point that counted as complete.
+        - If a renamed folder had replaced another, a copy or a move kept former files
+          with the same size and time.
+        - '``docker compose stop`` just after a reboot also keeps down the services
+          of an exclusive application that had not started yet.'
+        - If a bad version had moved before its watch ended, a finished job counted as
+          failed, and a rollback ran it again.
+        - A large copy within one host, as in a failover, could make the ring time out.
+          After a brief fault, a copy with a short period waited for a minute.
+      major_changes:
+        - The playbook ``deploy`` and the module ``project`` deploy Compose projects from
+          the controller, with images that need no registry and secrets from variables.
+      minor_changes:
+        - The label ``ringfleet.share_volumes=true`` lets a service with uploads start
+          first. With ``start-first``, migrations also run first if the service itself
+          must stop first. One that writes to a mount of a replaced service without
+          that label runs after the stop.
+        - '``history``, ``events`` and the page say who has deployed which commit, and
+          ``rollback --to`` takes a commit.'
+        - '``ringfleet destroy`` deletes an application for good, on all hosts.'
+        - A changed block is read once for both backup hosts.
+        - An hourly restore point of large data reads only the changed files.
+          Each backup host keeps one more copy for that, if it
+          has room.
+        - Small changes wait in memory until the pause of a copy has ended.
+      release_summary: Applications can be deployed from Git. Copies seldom wait for
+        the network in their pause, and need less memory.
+    fragments:
+      - 2.3.0.yml
+    modules:
+      - description: Deploy a Compose project from a folder of the controller.
+        name: project
+        namespace: ''
+    plugins:
+      filter:
+        - description: Check the names and keys in ringfleet_projects.
+          name: project_problems
+          namespace: null
+    release_date: '2027-01-09'

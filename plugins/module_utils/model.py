@@ -19,7 +19,8 @@ RELEASED = 'released'
 # Epoch that marks the Placement of a container that its user released. No WorkloadRow has it.
 GIVEN_UP = -1
 # Kinds of ClusterEvents: changes of a host's state and results for workloads.
-EVENT_KINDS = ('joined', 'adopted', RELEASED, 'moved', 'effective', 'down', 'away', 'back', 'expired', 'leaving', 'drained', 'left', 'restored')
+EVENT_KINDS = ('joined', 'adopted', RELEASED, 'moved', 'effective', 'down', 'away', 'back', 'expired', 'leaving', 'drained', 'left', 'restored',
+               'deployed')
 
 
 @dataclass(frozen=True)

@@ -51,6 +51,8 @@ LABEL_IGNORE = 'ringfleet.ignore'
 LABEL_IMAGE_NAME = 'ringfleet.image'
 # Set by ringfleet: the default host name of a former container, which this one has kept (workloads/host_names.py).
 LABEL_HOST_NAME = 'ringfleet.kept_hostname'
+# Set by ringfleet: changes with the delivered files that a container mounts (cli/delivery/override.py).
+LABEL_FILES = 'ringfleet.files'
 LABEL_STANDBY = 'ringfleet.standby'
 LABEL_STANDBY_MAX_AGE = 'ringfleet.standby.max_age'
 LABEL_STANDBY_FAILOVER = 'ringfleet.standby.failover'
@@ -60,11 +62,12 @@ LABEL_WAL = 'ringfleet.standby.wal'
 LABEL_WAL_KEEP = 'ringfleet.standby.wal.keep'
 LABEL_HISTORY = 'ringfleet.history'
 LABEL_AUTO_ROLLBACK = 'ringfleet.auto_rollback'
+LABEL_SHARE_VOLUMES = 'ringfleet.share_volumes'
 # All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY, LABEL_WAL,
                LABEL_WAL_KEEP, LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH,
                LABEL_STANDBY, LABEL_STANDBY_FAILOVER, LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE,
-               LABEL_HISTORY, LABEL_AUTO_ROLLBACK, LABEL_MESH_CLIENTS)
+               LABEL_HISTORY, LABEL_AUTO_ROLLBACK, LABEL_MESH_CLIENTS, LABEL_SHARE_VOLUMES)
 
 # Part of the names of data that was put aside (workloads/aside.py).
 ASIDE = '.ringfleet-'
@@ -174,6 +177,12 @@ def is_fact_name(name):
 def workload_of(name, labels):
     """The name of the workload to which a container belongs: its Compose project, otherwise its own name."""
     return name if is_one_off(labels) else labels.get(LABEL_PROJECT) or name
+
+
+def full_name(image):
+    """The name of an image with its tag and without the default registry."""
+    is_whole = not image or '@' in image or ':' in image.rpartition('/')[2]
+    return re.sub(r'^(docker\.io/)?(library/)?', '', image if is_whole else '%s:latest' % image)
 
 
 def is_one_off(labels):

@@ -19,6 +19,11 @@ _PART = re.compile(r'(\d{1,5})\s*([a-z]+)\s*')
 _CAPITAL_M = re.compile(r'(\d{1,5})\s*M')
 
 
+def signed(author: str | None, commit: str | None) -> str:
+    """Such as "by ada from laptop, commit 3fa9c1d2e4f5"; '' if neither is known."""
+    return ', '.join(filter(None, (author and 'by ' + author, commit and 'commit ' + commit)))
+
+
 def point_id_in(text: str) -> str:
     """The id of a point or its beginning, if a person has typed that and no time; otherwise ''."""
     found = text.strip().lower()

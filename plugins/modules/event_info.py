@@ -19,7 +19,7 @@ options:
   kind:
     description: Show only events of this kind. V(lost) is the former name of V(down).
     type: str
-    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, lost]
+    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, deployed, lost]
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations

@@ -22,7 +22,7 @@ SECRET = "ringfleet_secret"
 FENCE = "ringfleet_fence"
 _DURATIONS = ("_deadline", "_timeout")
 # Lists that their playbook also takes as a text with commas, which is what "-e name=a,b" gives.
-_WITH_COMMAS = ("ringfleet_applications",)
+_WITH_COMMAS = ("ringfleet_applications", "ringfleet_force", "ringfleet_only")
 
 
 def problems(given: dict[str, typing.Any], spec: dict[str, dict]) -> list[str]:

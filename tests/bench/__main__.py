@@ -17,8 +17,8 @@ from dataclasses import dataclass
 from lab import hosts as lab_hosts
 
 from bench import (
-    ambassadors, archive, balance, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, growth, history, large,
-    move, proxy, release, replicas, sampling, scale, score, through, wal, watcher,
+    ambassadors, archive, balance, copies, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, git, growth,
+    history, large, move, proxy, release, replicas, sampling, scale, score, through, wal, watcher,
 )
 
 
@@ -50,10 +50,12 @@ BENCHMARKS = {
     "proxy": Benchmark(proxy.run, needs_hosts=True),
     "replicas": Benchmark(replicas.run, needs_hosts=True),
     "deploy": Benchmark(deploy.run, needs_hosts=True),
+    "git": Benchmark(git.run, needs_hosts=True),
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),
     "fencing": Benchmark(fencing.run, needs_hosts=True),
+    "copies": Benchmark(copies.run, needs_hosts=False),
     "large": Benchmark(large.run, needs_hosts=False),
     "wal": Benchmark(wal.run, needs_hosts=False),
 }

@@ -19,20 +19,20 @@ from bench.clients import addresses
 from bench.downtime import trust
 
 SIZES = [int(each) for each in os.environ.get("SIZES", "300 3000").split()]
-# A restore point would take both cores for minutes.
+# A restore point takes both cores for minutes, so it is measured last.
 LABELS = {"ringfleet.standby": "10s", "ringfleet.history": "off"}
 # InnoDB writes its tables only when its pool is full of changes.
 WARM_S, MEASURED_S = 90, 90
 
 
 def run():
-    """One line for each size. Only hosts with disks of their own follow writes."""
+    """One line for each size, and one for a point. Only hosts with disks of their own follow writes."""
     hosts.down()
     try:
         with patch.dict(os.environ, LAB_DISKS="1"):
             lab = Fleet(fleet.join())
         with MariaDB(lab, lab[1]).running(LABELS) as database:
-            return [_measure(lab, database, each) for each in SIZES]
+            return [*(_measure(lab, database, each) for each in SIZES), _first_point(lab, database)]
     finally:
         hosts.down()
 
@@ -41,12 +41,7 @@ def _copies(database):
     return [each for each in database.host.call("standby.info")["copies"] if each["name"] == database.name]
 
 
-def _measure(lab, database, mb):
-    database.grow_to(mb)
-    target = next(each for each in (lab[1], lab[3]) if each is not database.host)
-    by_hand_s = _by_hand(database, target)
-    database.start_writing()
-    time.sleep(WARM_S)
+def _wait_for_routine(lab, database):
     folders = []
 
     def is_routine():
@@ -56,6 +51,33 @@ def _measure(lab, database, mb):
         return len(folders) > 4
 
     lab.until(is_routine, "copies into both folders", 3000)
+
+
+def _first_point(lab, database):
+    """The worst hourly point: the mirrors and the repositories are empty."""
+    # The move changed the backup hosts, so their first copies are slow.
+    database.start_writing()
+    _wait_for_routine(lab, database)
+    database.host.docker("stop", "-t", "60", database.name)
+    database.host.docker("rm", database.name)
+    database.create({"ringfleet.standby": LABELS["ringfleet.standby"]})
+    database.start_writing()
+    lab.until(lambda: any(each["usable"] and each["age_s"] < 10 for each in _copies(database)), "a copy", 3000)
+    began, ages = time.time(), []
+    while not any(point["has_data"] for each in database.host.call("history.info", name=database.name)["applications"] for point in each["points"]):
+        assert time.time() < began + 3000
+        ages.append(max(each["age_s"] for each in _copies(database)))
+        time.sleep(2)
+    return f"its first point takes {time.time() - began:.0f} s; copies are {median(ages):.0f} s old meanwhile, at most {max(ages)} s"
+
+
+def _measure(lab, database, mb):
+    database.grow_to(mb)
+    target = next(each for each in (lab[1], lab[3]) if each is not database.host)
+    by_hand_s = _by_hand(database, target)
+    database.start_writing()
+    time.sleep(WARM_S)
+    _wait_for_routine(lab, database)
     began, seen = time.time(), []
     while time.time() < began + MEASURED_S:
         seen += _copies(database)

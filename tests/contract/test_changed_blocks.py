@@ -6,102 +6,42 @@
 from __future__ import annotations
 
 import ctypes
-import logging
 import mmap
 import multiprocessing
 import os
 import random
 import signal
 import sqlite3
-import sys
+import threading
 import time
-import uuid
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks import patch, patches, scrub, trace, tracker
-from ansible_collections.ringfleet.core.plugins.module_utils.data.blocks.block_sender import BlockSender
-from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import channel, forced_command, patching
-from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.data_server import DataServer
-from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import channel, patching, staging
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, FilesError
 from ansible_collections.ringfleet.core.plugins.module_utils.lib.files.changes import MARGIN_NS
-from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow
-from ansible_collections.ringfleet.core.plugins.module_utils.workloads.host_files import HostFiles
 from lab import databases
 from lab.shell import run, succeeds, wait_for
-from lab.traced_disk import traced_disk
+
+from contract.copy_pair import COPY, MOVE, TARGET, paired
 
 pytestmark = pytest.mark.lab
 
 MB = 1 << 20
 SIZE = 16 * MB
-TARGET = HostRow("h2", address="10.0.0.2", ssh_host_key="ssh-ed25519 AAAA")
-COPY, MOVE = "0123456789ab", "0123456789ab-1"
-# Runs the forced command, and opens no connection.
-SSH = """#!/bin/sh
-while [ "$1" != 10.0.0.2 ]; do shift; done
-shift
-echo "$*" >> %s
-SSH_ORIGINAL_COMMAND="$*" exec %s %s %s h1
-"""
-
-
-class Pair:
-    """A host with the folder ``source``, and one with ``target``."""
-
-    def __init__(self, folder, disk, tracefs):
-        self.folder, self.tracefs, self.source, self.target = folder, tracefs, disk / "data", folder / "target"
-        for each in (self.source, self.target, folder / "transfer"):
-            each.mkdir()
-        self.name, self.since_ns, self.tracker, self.server = f"rflab-{uuid.uuid4().hex[:8]}", 0, None, None
-        self.boot_source()
-        self.boot_target()
-
-    def boot_source(self):
-        if self.tracker:
-            self.tracker.close()
-        self.tracker = tracker.Tracker(self.name, str(self.tracefs))
-        settings = SimpleNamespace(state_dir=str(self.folder), ssh_key_file="key", copy_kib_s=0)
-        self.transfer = SshTransfer(settings, BlockSender(self.tracker, HostFiles(str(self.folder)), logging.getLogger()))
-
-    def boot_target(self):
-        if self.server:
-            self.server.stop()
-        self.server = DataServer(str(self.folder / "transfer"), lambda *_request: str(self.target), None)
-        self.server.start()
-
-    def round(self, ident=COPY, **options):
-        """As data.sender.Sender.converge. Returns the bytes sent."""
-        began_ns = time.time_ns()
-        run("sync", "-f", str(self.source))
-        sent = self.transfer.copy(TARGET, ident, 0, str(self.source), self.since_ns, follows=True, **options)
-        self.since_ns = began_ns
-        return sent
-
-    def pause(self):
-        """Returns the commands that the other host has got meanwhile."""
-        (self.folder / "commands").write_text("")
-        self.transfer.copy(TARGET, COPY, 0, str(self.source), self.since_ns, limit_s=30, is_paused=True, syncs_later=True, follows=True)
-        return (self.folder / "commands").read_text().splitlines()
-
-    def sync(self):
-        self.transfer.sync(TARGET, COPY)
-
-    def copy(self):
-        self.round()
-        self.pause()
-        self.sync()
-
-    def way(self):
-        return self.transfer.way(str(self.source))
 
 
 def content(folder):
-    return {str(each.relative_to(folder)): (each.is_file() and hash(each.read_bytes()), each.stat().st_mode, each.stat().st_uid, each.stat().st_mtime_ns)
-            for each in folder.rglob("*")}
+    def entry(path, status):
+        data = path.readlink() if path.is_symlink() else path.is_file() and hash(path.read_bytes())
+        attributes = {name: os.getxattr(path, name, follow_symlinks=False) for name in os.listxattr(path, follow_symlinks=False)}
+        return data, status.st_mode, status.st_uid, status.st_mtime_ns, attributes
+
+    return {str(each.relative_to(folder)): entry(each, each.lstat()) for each in (folder, *folder.rglob("*"))}
 
 
 def settle():
@@ -116,15 +56,10 @@ def write(path, at, data=b"changed"):
 
 
 @pytest.fixture
-def new_pair(tmp_path, monkeypatch):
-    (tmp_path / "bin").mkdir()
-    (tmp_path / "bin/ssh").write_text(SSH % (tmp_path / "commands", sys.executable, forced_command.__file__, tmp_path / "transfer"))
-    (tmp_path / "bin/ssh").chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+def new_pair(tmp_path):
     with ExitStack() as stack:
         def new(**disk):
-            pair = Pair(tmp_path, *stack.enter_context(traced_disk(tmp_path, **disk)))
-            stack.callback(lambda: (pair.tracker.close(), pair.server.stop()))
+            pair = stack.enter_context(paired(tmp_path, **disk))
             (pair.source / "db").mkdir()
             (pair.source / "db/large").write_bytes(random.Random(1).randbytes(SIZE))
             (pair.source / "small").write_text("small")
@@ -166,6 +101,203 @@ def test_rsync_does_not_read_a_followed_file_when_it_copies_others(pair):
     assert (pair.target / "db/large").stat().st_ctime_ns == before
     pair.sync()
     assert content(pair.target) == content(pair.source)
+
+
+ODD = ("a\nb", "ends ", "- x", "#c", "\udcff", "[a]*", "b\\c", "d\\*", "?", "**")
+
+
+def fill(pair):
+    for folder in ("db", "db/sub", "db/[s]\\", "db/e\\f", "files"):
+        (pair.source / folder).mkdir(exist_ok=True)
+        for name in ("a", "b", *ODD):
+            (pair.source / folder / name).write_text(ascii(name))
+    os.chown(pair.source / "db", 999, 999)
+    os.link(pair.source / "db/sub/b", pair.source / "files/linked")
+    settle()
+    pair.round()
+
+
+def rewrite(path):
+    """With the same size and time."""
+    before = path.stat().st_mtime_ns
+    path.write_text("x" * path.stat().st_size)
+    os.utime(path, ns=(0, before))
+
+
+SIMPLE = {
+    "written": lambda top: [rewrite(top / each / "a") for each in ("db", "db/sub", "db/[s]\\", "db/e\\f")],
+    "created": lambda top: [(top / each / "new").write_text("new") for each in ("db/[s]\\", "db/e\\f", ".")],
+    "deleted": lambda top: [(top / each).unlink() for each in ("db/[s]\\/a", "db/e\\f/a", "small")],
+    "odd names": lambda top: [(top / "db" / old).replace(top / "db" / new) for old, new in zip(ODD[::2], ODD[1::2], strict=True)],
+    "attributes": lambda top: (os.chown(top / "db/a", 5, 6), (top / "db/b").chmod(0o4755), (top / "db/sub").chmod(0o700)),
+    "links and pipes": lambda top: ((top / "db/link").symlink_to("/etc"), os.mkfifo(top / "db/pipe")),
+    "folder now a file": lambda top: (run("rm", "-r", str(top / "db/e\\f")), (top / "db/e\\f").write_text("file")),
+    "link replaced": lambda top: (top / "files/a").replace(top / "files/linked"),
+}
+INTRICATE = {
+    "folders swapped": lambda top: [(top / old).rename(top / new) for old, new in (("db/sub", "x"), ("files", "db/sub"), ("x", "files"))],
+    "linked file written": lambda top: rewrite(top / "files/linked"),
+    "large": lambda top: (top / "db/new").write_bytes(os.urandom(9 * MB)),
+    "many": lambda top: [(top / "files" / str(number)).touch() for number in range(3000)],
+    "much is staged": lambda top: ((top.parent.parent / "memory" / f"pause-{24 * MB}-other").touch(), rewrite(top / "db/a")),
+    "no memory": lambda top: (run("mount", "-o", "remount,size=64k", str(top.parent.parent / "memory")), (top / "db/a").write_bytes(os.urandom(MB))),
+}
+
+
+@pytest.mark.parametrize("has_large_file", [True, False])
+@pytest.mark.parametrize("change", [*SIMPLE, *INTRICATE])
+def test_simple_changes_of_other_files_wait_for_the_end_of_the_pause(pair, change, has_large_file):
+    if not has_large_file:
+        (pair.source / "db/large").unlink()
+    fill(pair)
+    {**SIMPLE, **INTRICATE}[change](pair.source)
+    assert bool(pair.pause()) == (change in INTRICATE)
+    paused = content(pair.source)
+    run("rm", "-r", str(pair.source / "db"))
+    pair.sync()
+    assert content(pair.target) == paused
+    assert not list((pair.folder / "memory").glob("*/"))
+
+
+def test_a_reboot_of_the_other_host_is_noticed_if_it_has_got_a_part_in_the_pause(pair):
+    (pair.source / "db/large").unlink()
+    fill(pair)
+    INTRICATE["linked file written"](pair.source)
+    assert pair.pause()
+    pair.boot_target()
+    with pytest.raises(EngineError, match="has restarted during the copy"):
+        pair.sync()
+
+
+def test_the_copy_after_a_failed_pause_counts(pair):
+    (pair.source / "db/large").unlink()
+    fill(pair)
+    INTRICATE["linked file written"](pair.source)
+    pair.pause()
+    pair.boot_target()
+    settle()
+    pair.round()
+    (pair.source / "db/a").write_text("new")
+    assert not pair.pause()
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+@pytest.mark.parametrize("are_files", [False, True])
+@pytest.mark.parametrize("make", ["mkfs.ext4", "mkfs.xfs"])
+def test_an_exchange_is_copied_although_xfs_changes_only_the_folder_above(tmp_path, make, are_files):
+    with paired(tmp_path, size="400M", make=(make, "-q")) as pair:
+        for number, folder in enumerate("ab"):
+            (pair.source / folder).mkdir()
+            for path, text in ((pair.source / folder / "file", folder), (pair.source / f"file {folder}", folder * (number + 1))):
+                path.write_text(text)
+                os.utime(path, (0, 1700000000))
+        settle()
+        pair.round()
+        first, second = (bytes(pair.source / (f"file {each}" if are_files else each)) for each in "ab")
+        # AT_FDCWD and RENAME_EXCHANGE.
+        assert not ctypes.CDLL(None).renameat2(-100, first, -100, second, 2)
+        pair.pause()
+        pair.sync()
+        assert content(pair.target) == content(pair.source)
+
+
+def test_the_trial_of_a_pause_stages_nothing(pair):
+    settle()
+    pair.round()
+    write(pair.source / "small", 0)
+    assert pair.pause(limit_s=None) and not list((pair.folder / "memory").iterdir())
+
+
+def test_changes_of_a_folder_and_of_the_one_above_it_do_not_compare_its_photos(pair):
+    (pair.source / "photos").mkdir()
+    (pair.source / "photos/one").write_text("photo")
+    os.utime(pair.source / "photos/one", (0, 1700000000))
+    settle()
+    pair.round()
+    (pair.source / "photos").chmod(0o700)
+    (pair.source / "photos/two").touch()
+    (pair.source / "journal").touch()
+    assert sorted(pair.transfer._other_changes(str(pair.source), pair.since_ns, None, ())) == [".", "journal", "photos", "photos/two"]
+
+
+AFTER_THE_SWAP = {
+    "nothing": lambda pair, folder: None,
+    "an entry is created": lambda pair, folder: (folder / "pid").touch(),
+    "the watcher restarts": lambda pair, folder: (pair.boot_source(), pair.round()),
+    "the other copy is made first": lambda pair, folder: [pair.transfer._other_changes(str(pair.source), time.time_ns(), None, ()) for _each in range(2)],
+}
+
+
+@pytest.mark.parametrize("then", AFTER_THE_SWAP)
+@pytest.mark.parametrize("path", ["data/current", "data"])
+def test_a_folder_is_replaced_by_one_whose_files_have_the_same_sizes_and_times(pair, path, then):
+    current = pair.source.parent / path
+    for number, folder in enumerate((current, current.with_name("next"))):
+        (folder / "lib").mkdir(parents=True)
+        (folder / "lib/VERSION").write_text(f"1.0.{number}")
+        os.utime(folder / "lib/VERSION", (0, 1700000000))
+    settle()
+    pair.round()
+    current.rename(current.with_name("old"))
+    current.with_name("next").rename(current)
+    AFTER_THE_SWAP[then](pair, current)
+    pair.pause()
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_a_file_that_grows_during_a_pause_is_not_staged(pair, monkeypatch):
+    settle()
+    pair.round()
+    write(pair.source / "small", 0)
+    monkeypatch.setattr(staging, "_kept", lambda *_arguments: write(pair.source / "small", 0, os.urandom(9 * MB)) or ())
+    assert pair.pause() and not list((pair.folder / "memory").iterdir())
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_extended_attributes_arrive_whether_or_not_memory_keeps_them(pair):
+    fill(pair)
+    for each in ("db", "db/a"):
+        os.setxattr(pair.source / each, "user.kind", b"rows")
+    pair.pause()
+    pair.sync()
+    assert content(pair.target) == content(pair.source)
+
+
+def test_both_backup_hosts_get_a_block_from_one_read(pair, monkeypatch):
+    (pair.folder / "second").mkdir()
+    pair.server._path_of = lambda _host, ident, _number: str(pair.target if ident == COPY else pair.folder / "second")
+    since_ns, other, reads = pair.since_ns, COPY[::-1], []
+    pair.since_ns = 0
+    pair.round(other)
+    looked, real = threading.Barrier(2, timeout=60), patches.Patches.send
+    monkeypatch.setattr(patches.Patches, "send", lambda *arguments: (looked.wait(), real(*arguments)))
+    monkeypatch.setattr(os, "preadv", lambda *arguments, real=os.preadv: (reads.append(arguments[2]), real(*arguments))[1])
+    for at in (MB, 5 * MB):
+        write(pair.source / "db/large", at)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda ident: pair.transfer.copy(TARGET, ident, 0, str(pair.source), since_ns, follows=True), (COPY, other)))
+    assert sorted(reads) == [MB, 5 * MB]
+    assert content(pair.target) == content(pair.folder / "second") == content(pair.source)
+
+
+@pytest.mark.parametrize("was_touched", [False, True])
+def test_the_duplicate_of_a_folder_that_becomes_a_point_is_patched(pair, was_touched):
+    if was_touched:
+        write(pair.target / "db/large", 0)
+    slot, held = pair.target.parent, pair.folder / "held"
+    slot.rename(held)
+    slot.mkdir()
+    pair.receiver.copy_back(str(held), str(slot))
+    before = content(held)
+    write(pair.source / "db/large", 5 * MB)
+    (pair.folder / "commands").write_text("")
+    pair.round()
+    # A file that rsync has compared is adopted in a second session.
+    assert (pair.folder / "commands").read_text().count("blocks") == 1 + was_touched
+    assert content(pair.target) == content(pair.source) and content(held) == before
 
 
 def test_a_pause_finds_new_names_after_a_small_step_of_the_clock(pair):
@@ -275,6 +407,7 @@ def check_copies(pair, monkeypatch, pausing, troubles):
     monkeypatch.setattr(scrub, "_DAY_S", 5.0)
     monkeypatch.setattr(tracker, "_RETRY_S", 0.0)
     chance, troubles = random.Random(1), [pair.boot_source, pair.boot_target, lambda: switch_off(pair), *troubles]
+    with_network = 0
     for number in range(int(os.environ.get("ROUNDS", "7"))):
         time.sleep(chance.random() / 3)
         if number % 10 == 5:
@@ -288,10 +421,11 @@ def check_copies(pair, monkeypatch, pausing, troubles):
                 pair.round()
         assert pair.way() == (True, "") or number % 10 == 5, (number, pair.way())
         with pausing():
-            pair.pause()
+            with_network += bool(pair.pause())
             paused = content(pair.source)
         pair.sync()
         assert content(pair.target) == paused, number
+        print(f"{number + 1} copies are equal; {with_network} have used the network in their pause", flush=True)
         assert not pair.transfer.missed_write()
 
 
@@ -632,10 +766,17 @@ def test_changes_that_cannot_wait_here_are_sent_in_the_pause(pair, monkeypatch, 
     pair.sync()
 
 
-def test_the_changes_of_a_failed_pause_are_dropped(pair):
-    write(pair.source / "db/large", 5 * MB, b"first")
-    pair.pause()
-    write(pair.source / "db/large", 5 * MB, b"second")
+@pytest.mark.parametrize("has_missed", [False, True])
+def test_the_changes_of_a_failed_pause_are_dropped(pair, has_missed):
+    settle()
+    pair.round()
+    for each in ("db/large", "small"):
+        write(pair.source / each, 0, b"first")
+    assert pair.pause() == []
+    if has_missed:
+        pair.transfer._blocks._note_missed("/other", 0)
+    for each in ("db/large", "small"):
+        write(pair.source / each, 0, b"second")
     pair.round(syncs_later=True)
     pair.sync()
     assert content(pair.target) == content(pair.source)

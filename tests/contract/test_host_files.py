@@ -198,6 +198,13 @@ def test_the_content_of_a_folder_is_renamed_into_another(host, folder, tmp_path)
     assert (host.files.children(folder), host.read(new + '/conf/app.conf')) == ([], 'a = 1')
 
 
+def test_a_renaming_that_is_finished_later_replaces_nothing(host, folder, tmp_path):
+    host.write(folder + '/rows', 'old')
+    host.write('%s/new/rows' % tmp_path, 'newer')
+    assert host.files.move_content(folder, '%s/new' % tmp_path)
+    assert (host.read(folder + '/rows'), host.read('%s/new/rows' % tmp_path)) == ('old', 'newer')
+
+
 def test_an_empty_file_is_created_unless_there_is_one(host, folder):
     host.files.create_empty(folder + '/conf/app.conf', FILE)
     host.files.create_empty(folder + '/conf/new/data.db', FILE)

@@ -228,6 +228,14 @@ def test_a_spec_larger_than_one_mebibyte_is_refused(store, unique):
     assert store.spec(unique, 'other') is None
 
 
+def test_the_specs_of_one_workload_are_dropped(store, unique):
+    keys = [(unique, 'a'), (unique, 'b'), (unique + '-2', 'a')]
+    for key in keys:
+        store.put_spec(*key, b'sealed')
+    store.drop_specs(unique)
+    assert [store.spec(*key) for key in keys] == [None, None, b'sealed']
+
+
 def test_source_and_target_write_their_own_columns_of_a_move(store, unique):
     store.put_move(unique, asked='{}', source_step='planned', source_times={'planned': 1})
     store.put_move(unique, target_step='admitted', target_times={'admitted': 2})

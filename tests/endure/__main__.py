@@ -25,18 +25,23 @@ def disturb(fleet: Fleet, seed: int, seconds: float, kinds: list[str]) -> None:
     for each in found:
         each.create(fleet[1])
         each.start_writing()
+    # The applications of which a copy of changed blocks was seen.
+    followed = set()
     try:
         while time.monotonic() - began < seconds:
             (action,) = chance.choices(list(ACTIONS), list(ACTIONS.values()))
             print(f"{time.monotonic() - began:5.0f} s  {action(fleet, found, chance)}", flush=True)
             for each in found:
                 each.check()
+            followed.update(each["name"] for each in fleet[1].call("standby.info")["copies"] if each["way"] == "changed blocks")
     finally:
         for each in found:
             each.stop()
     for each in found:
         each.check()
-        print(f"{each.name}: all {len(each.acked)} acknowledged rows are there", flush=True)
+        print(f"{each.name}: all {len(each.acked)} acknowledged rows are there{'; copied by changed blocks' * (each.name in followed)}", flush=True)
+    # The files of the others are small.
+    assert followed or not {"postgres", "mariadb"} & set(kinds), "no copy has used the tracker"
 
 
 def main() -> int:

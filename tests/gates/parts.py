@@ -124,6 +124,10 @@ SHARES = (
               "cluster cluster/leases cluster/ring guard store", "roles/leave roles/maintenance examples tests/awx"),
     )),
     Plan("share 5", setup=(_LAB, _JOIN), on_lab=(
+        _slow(_on_lab("git", "projects are deployed from a repository, under load and across a failover", "tests/integration/git/test_shop.py"), 16,
+              "cli/delivery cli/deploy deploy watcher/compose watcher/destroy", "plugins/action plugins/plugin_utils"),
+        _slow(_on_lab("git-sources", "builds, archives, logins and replicas in the playbook deploy", "tests/integration/git/test_deploy_playbook.py"), 8,
+              "cli/delivery watcher/compose", "plugins/action plugins/plugin_utils"),
         _scenario("drain", "a host is drained and used again", 3, "moves/drain", "roles/leave"),
     )),
     # galaxy-importer gives ansible-lint 180 s, which is too little at idle priority.
@@ -145,7 +149,7 @@ SHARES = (
         _slow(_on_lab("formats", "fleets with tables of version 6 are upgraded", "tests/life/test_5_first_format.py"), 14, ". migrations store ringadmin"),
     )),
     Plan("share 9", setup=(_LAB_DISKS, _FLEET), on_lab=(
-        _slow(_on_lab("streaming", "PostgreSQL's log and changed blocks survive power cuts; restores to a second", "tests/integration/streaming"), 15,
+        _slow(_on_lab("streaming", "PostgreSQL's log and changed blocks survive power cuts; restores to a second", "tests/integration/streaming"), 20,
               "data/blocks data/standby data/wal data/wal/replay moves/migration/data runner/restore"),
     )),
     Plan("share 10", setup=(_LAB, _FLEET), on_lab=(

@@ -26,8 +26,8 @@ def _exists(name: str) -> bool:
 
 
 def test_files_named_on_pages_exist() -> None:
-    """Files in /srv are the reader's own."""
-    named = [(page, name) for page in PAGES for name in re.findall(r"`(?!/srv/)([\w./-]+\.py)`", page.read_text(encoding="utf-8"))]
+    """Files in apps/ are the reader's own."""
+    named = [(page, name) for page in PAGES for name in re.findall(r"`(?!apps/)([\w./-]+\.py)`", page.read_text(encoding="utf-8"))]
     assert [f"{page.relative_to(ROOT)}: {name}" for page, name in named if not _exists(name)] == []
 
 

@@ -19,6 +19,7 @@ from gates.part import ROOT
 # {file below plugins: whose text it parses}
 PARSERS = {
     "module_utils/cli/compose_words.py": ".env files",
+    "module_utils/cli/delivery/programs.py": "Docker, Docker Compose",
     "module_utils/cli/deploy/changes.py": "Docker Compose",
     "module_utils/cli/timer.py": "systemd",
     "module_utils/data/history/restic.py": "restic",

@@ -25,16 +25,19 @@ class MariaDB(Database):
     @contextmanager
     def running(self, labels):
         self.fleet.each(lambda host: hosts.load(host.name, self.image))
-        self.host.run(self.name, "--restart=unless-stopped", "-v", f"{self.name}:/data", *(f"--label={key}={value}" for key, value in labels.items()),
-                      image=self.image, command=("database", "mariadb", "/data", "--innodb-log-file-size=96M"))
         try:
-            self.fleet.until(lambda: self.sql("select 1"), "the database")
+            self.create(labels)
             self.sql("create table orders (id int primary key, n int, body varbinary(4000)); create table ticks (at double)")
             self.fleet.wait_for_adoption(self.name)
             yield self
         finally:
             self.fleet.remove(self.name)
             self.fleet.each(lambda host: host.docker("volume", "rm", "-f", self.name, check=False))
+
+    def create(self, labels):
+        self.host.run(self.name, "--restart=unless-stopped", "-v", f"{self.name}:/data", *(f"--label={key}={value}" for key, value in labels.items()),
+                      image=self.image, command=("database", "mariadb", "/data", "--innodb-log-file-size=96M"))
+        self.fleet.until(lambda: self.sql("select 1"), "the database")
 
     def sql(self, text):
         return self.host.docker("exec", self.name, "mariadb", "-S", "/tmp/mariadb.sock", "-Ne", text, "mysql")

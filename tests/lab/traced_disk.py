@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import tempfile
 from contextlib import ExitStack, contextmanager
+from pathlib import Path
 
 from .shell import run
 
@@ -13,9 +15,11 @@ from .shell import run
 @contextmanager
 def traced_disk(folder, size="2G", options="defaults", start=0, make=("mkfs.ext4", "-q", "-b", "4096")):
     """Yields (its mount point, that of tracefs). :param start: the first sector of a partition, or 0 for a whole disk."""
-    image, disk, tracefs = folder / "image", folder / "disk", folder / "tracefs"
+    # All mounts of tracefs show the same. After a killed run, pytest would delete the instances of others in its folder.
+    image, disk, tracefs = folder / "image", folder / "disk", Path(tempfile.mkdtemp(prefix="rflab-tracefs-", dir="/run"))
     run("truncate", "-s", size, str(image))
     with ExitStack() as stack:
+        stack.callback(tracefs.rmdir)
         device = run("losetup", "--find", "--show", *["--partscan"] * bool(start), str(image)).strip()
         stack.callback(run, "losetup", "--detach", device)
         if start:

@@ -73,10 +73,8 @@ class Reader:
         return self._servers[3].sh("cat", ANSWERS).splitlines()
 
     def _save(self, step):
-        if step.place == tutorial.MACHINE:
-            newcomer.write_inventory(Path(self._machine.run("pwd")[1].strip(), step.file), step.text)
-        else:
-            self._servers[1].sh("tee", step.file, text=step.text)
+        write = newcomer.write_inventory if step.file == "hosts.yml" else Path.write_text
+        write(Path(self._machine.run("pwd")[1].strip(), step.file), step.text)
 
     def _type_on(self, host, step):
         self._type(step, Shell("/root/shell", "docker", "exec", host.name), step.text)
@@ -86,7 +84,7 @@ class Reader:
         began = time.monotonic()
         code, output = shell.run(text)
         print(f"--- {step.section}, {step.place}, {time.monotonic() - began:.0f} s\n{text}\n{output[-5000:]}", flush=True)
-        assert (code, step.missing_in(output)) == (1 if tutorial.FAILS in step.events else 0, []), text + output[-5000:]
+        assert (code, step.missing_in(output)) == (2 if tutorial.FAILS in step.events else 0, []), text + output[-5000:]
 
 
 @pytest.fixture

@@ -201,6 +201,10 @@ class FakeHostFiles:
     def children(self, folder):
         return sorted({'/'.join(each.split('/')[:folder.count('/') + 2]) for each in self._below(folder) if each != folder})
 
+    def put_aside_in(self, folder):
+        names = {each[len(folder) + 1:].partition('/')[0] for each in self.content if each.startswith(folder + '/')}
+        return sorted('%s/%s' % (folder, name) for name in names if name.startswith('.') and ASIDE in name)
+
     def read_record(self, name):
         return json.loads(self._records.get(name, '{}'))
 
@@ -301,7 +305,8 @@ class FakeHostFiles:
 
     def move_content(self, folder, new):
         for each in self.children(folder):
-            self.rename(each, new + each[len(folder):])
+            if not self._below(new + each[len(folder):]):
+                self.rename(each, new + each[len(folder):])
         self._emptied = (self._emptied - {new}) | {folder}
         return True
 

@@ -109,6 +109,11 @@ class MemoryStore(Store):
         with self.tables.lock:
             self.tables.specs[(name, digest)] = bytes(sealed)
 
+    def drop_specs(self, name):
+        with self.tables.lock:
+            for key in [each for each in self.tables.specs if each[0] == name]:
+                del self.tables.specs[key]
+
     def spec(self, name, digest):
         with self.tables.lock:
             return self.tables.specs.get((name, digest))

@@ -130,6 +130,10 @@ class FakeTransfer:
         found = {each[len(path):]: text for each, text in files.content.items() if each == path or each.startswith(path + '/')}
         files.replace(new, {each: text for each, text in found.items() if not any(fnmatch(posixpath.basename(path + each), pattern) for pattern in without)})
 
+    def mirror(self, path, new):
+        """Like transfer.ssh.SshTransfer."""
+        self.copy_back(path, new)
+
     def receive(self, move, sha256):
         for (_target, ident), data in self.files.items():
             if ident == move and hashlib.sha256(data).hexdigest() == sha256:

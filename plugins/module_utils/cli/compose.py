@@ -17,7 +17,7 @@ import tempfile
 import threading
 import time
 from argparse import Namespace
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NoReturn
 
 from ..errors import (
@@ -45,6 +45,7 @@ from .deploy.docker import Docker
 from .engine_link import EngineLink, in_background, serve_until_end
 from .once import exec_options
 from .progress import ProgressDisplay
+from .signature import sign
 
 # A lock of this length is renewed in time even if the ring is silent for a while. After a crash of
 # this host it ends by itself.
@@ -71,6 +72,8 @@ def compose(client: Client, arguments: Namespace) -> NoReturn:
     lock = _Lock(client, project.name, words.command)
     try:
         place = _place(client, words, project, lock if _locks(words) else None, arguments.say)
+        if words.command in ('create', 'up') and not words.is_dry_run:
+            sign(client, project)
         if not place.get('replicas') or not concerns_all(words):
             if place.get('replicas') and lock.is_wanted:
                 lock = _Lock(client, replica_name(project.name, place['host']), words.command)
@@ -190,10 +193,9 @@ class _Lock:
             self._client.call('lock.take', name=self._name, by=self.by, reason=self._reason,
                               for_s=_LOCK_S, is_shared=True)
 
-    def renew(self) -> None:
-        """Extend it for as long as this process lives."""
-        while True:
-            time.sleep(_RENEW_S)
+    def renew(self, ended: threading.Event) -> None:
+        """Extend it until an event, or the end of this process."""
+        while not ended.wait(_RENEW_S):
             try:
                 self.take()
             except RingfleetError:
@@ -206,6 +208,26 @@ class _Lock:
             # It ends by itself.
             with contextlib.suppress(RingfleetError):
                 self._client.call('lock.release', name=self._name, by=self.by)
+
+
+@contextlib.contextmanager
+def kept_in_place(client: Client, project: Project) -> Iterator[str]:
+    """Keep a project from moving while the context is open. Yields its host."""
+    words, lock, ended = split(['up']), _Lock(client, project.name, 'up'), threading.Event()
+    renewal = threading.Thread(target=lock.renew, args=(ended,), daemon=True)
+    try:
+        place = _place(client, words, project, lock, lambda _text: None)
+        if place.get('replicas'):
+            # The lock would hold up their update.
+            lock.release()
+        else:
+            renewal.start()
+        yield place['host']
+    finally:
+        ended.set()
+        if renewal.is_alive():
+            renewal.join()
+        lock.release()
 
 
 def _ask(client: Client, words: Words, project: Project, host: str = '') -> dict[str, Any]:
@@ -314,7 +336,7 @@ def _connect(client: Client, place: dict[str, Any], lock: _Lock) -> Mapping[str,
 
     def work(ready: Callable[[], None]) -> None:
         if lock.is_wanted:
-            threading.Thread(target=lock.renew, daemon=True).start()
+            threading.Thread(target=lock.renew, args=(threading.Event(),), daemon=True).start()
         try:
             serve_until_end(process, link, ready)
         finally:

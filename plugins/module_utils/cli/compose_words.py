@@ -183,11 +183,18 @@ def _from_env_files(words: Words, here: str, environ: Mapping[str, str]) -> dict
         path = os.path.join(here, name)
         if os.path.isfile(path):
             with open(path, encoding='utf-8-sig', errors='surrogateescape') as stream:
-                for variable, _quote, quoted, bare in _VARIABLE.findall(stream.read()):
-                    found[variable] = _expanded(quoted or bare.strip(), {**found, **environ})
+                for variable, value in variables_in(stream.read()).items():
+                    found[variable] = expanded(value, {**found, **environ})
     return found
 
 
-def _expanded(text: str, variables: Mapping[str, str]) -> str:
+def variables_in(text: str) -> dict[str, str]:
+    """Those of an env file. Only simple values are right."""
+    return {variable: quoted or bare.strip()
+            for variable, _quote, quoted, bare in _VARIABLE.findall(text)}
+
+
+def expanded(text: str, variables: Mapping[str, str]) -> str:
+    """A text with the values of its variables. Unknown ones stay."""
     text = _DEFAULT.sub(lambda found: variables.get(found[1]) or found[2], text)
     return Template(text).safe_substitute(variables)

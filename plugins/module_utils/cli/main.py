@@ -20,7 +20,7 @@ from ..errors import RingfleetError, WatcherUnavailable
 from ..notation import duration_s, no_duration
 from ..rpc.client import SOCKET, Client, deploying
 from ..version import VERSION
-from . import act, data, history, jobs, notify, operations, show, status
+from . import act, data, destroy, history, jobs, notify, operations, show, status
 from .completion import SCRIPT, words
 from .progress import ProgressDisplay
 
@@ -30,7 +30,7 @@ _CLEAR = '\033[H\033[2J'
 _COMPOSE = 'compose'
 # The commands that wait for an operation, and others that may take long.
 _OPERATING = ('backup', 'restore', 'rollback', 'move', 'drill', 'scale', 'drain', 'operations')
-_SLOW = ('status', 'history', 'data', 'delete-data', 'start', 'release', 'send-files', 'notify')
+_SLOW = ('status', 'history', 'data', 'delete-data', 'destroy', 'start', 'release', 'send-files', 'notify')
 
 
 def seconds(text):
@@ -104,7 +104,7 @@ COMMANDS = {
         _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),
     'rollback': (history.rollback, [
         _NAME, _YES, _DRY_RUN, _option('--with-data', action='store_true', help='also go back to the data before the deployment'),
-        _option('--to', nargs='+', default=[], metavar='VERSION', help='a point, an image or a time; default: the last healthy version')]),
+        _option('--to', nargs='+', default=[], metavar='VERSION', help='a point, a commit, an image or a time; default: the last healthy version')]),
     'password': (history.password, [_option('--offsite', action='store_true', help='that of the repository outside the fleet'),
                                     _option('--fleet', action='store_true', help='print the tag that the snapshots of this fleet have instead')]),
     'notify': (notify.notify, [_option('--test', action='store_true', help='send a message to each URL from every host')]),
@@ -129,6 +129,9 @@ COMMANDS = {
                         _option('--for', dest='seconds', type=seconds, default=3600, metavar='TIME', help='duration, such as 10m or 2h; default: 1h')]),
     'unlock': (act.unlock, [_NAME, _option('--force', action='store_true', help='also if somebody else has locked it')]),
     'release': (act.release, [_NAME]),
+    'destroy': (destroy.destroy, [
+        _NAME, _DRY_RUN, _option('--confirm', default='', metavar='APPLICATION', help='its name again; do not ask'),
+        _option('--outside', action='store_true', help='also delete its restore points outside the fleet')]),
     'use-copy': (act.use_copy, [_NAME]),
     'start': (data.start, [_NAME, _YES, _option('--without-ring', action='store_true', required=True, help='nobody can tell whether it runs elsewhere')]),
     'take-back': (act.take_back, [_COPY]),
@@ -142,7 +145,7 @@ ALIASES = {'containers': 'ps', 'log': 'events'}
 # {title in the help: its commands}
 GROUPS = {
     'See what is going on': ('status', 'ps', 'hosts', 'why', 'logs', 'top', 'ports', 'events', 'operations', 'moves', 'page'),
-    'Deploy and place applications': ('compose', 'rollback', 'send-files', 'scale', 'move', 'lock', 'unlock', 'release'),
+    'Deploy and place applications': ('compose', 'rollback', 'send-files', 'scale', 'move', 'lock', 'unlock', 'release', 'destroy'),
     'Back up and restore': ('backup', 'history', 'restore', 'copies', 'password'),
     'Run scheduled jobs': ('once', 'jobs'),
     'Maintain hosts': ('drain', 'undrain', 'away', 'back', 'pause', 'unpause', 'resume', 'join'),
@@ -209,6 +212,10 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
     if argv[:1] in (['--completion'], ['--words']):
         out.write('%s\n' % (SCRIPT if argv[0] == '--completion' else ' '.join(words(Client(), argv[1:], COMMANDS, ALIASES))))
         return HEALTHY
+    if argv == ['--deliver']:
+        # Only the module "project" calls it.
+        from .delivery import main as delivery
+        return delivery.main()
     # All that follows is for Docker Compose.
     end = argv.index(_COMPOSE) + 1 if _COMPOSE in argv and not {*COMMANDS, *ALIASES}.intersection(argv[:argv.index(_COMPOSE)]) else len(argv)
     own, passed = argv[:end], argv[end:]

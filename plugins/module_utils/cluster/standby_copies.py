@@ -106,6 +106,8 @@ class StandbyCopies(FromDict):
     last_changes_ms: int | None = None
     # The mode that the owner has chosen, '' for the default. Read it with engine.failover_label.mode_in_force.
     failover: str = ''
+    # How often a person has deleted the folders of a host.
+    deletions: int = 0
 
     @classmethod
     def from_dict(cls, data):
@@ -159,6 +161,10 @@ class StandbyCopies(FromDict):
     def without(self, host):
         """The same without the copy on a host."""
         return replace(self, hosts={name: each for name, each in self.hosts.items() if name != host})
+
+    def deleted(self, host):
+        """The same before the folders of a host are deleted. No copy that has begun counts then, not even a first one."""
+        return replace(self.without(host), deletions=self.deletions + bool(self.size))
 
     def marked_changed(self, host, copy):
         """The same after somebody has changed a StandbyCopy on a host. The record stays, because it protects the other copies from emptied data."""

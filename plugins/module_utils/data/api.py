@@ -33,6 +33,7 @@ from ..store.interface import Store
 from ..workloads.aside import all_paths
 from ..workloads.host_files import HostFiles
 from ..workloads.workloads import Workloads
+from .history.holds import Holds
 from .history.timelines import Timelines
 from .ledger import Ledger
 from .old.proven_deletion import delete_at
@@ -57,7 +58,8 @@ class DataApi:
                  log: Logger, lookups: Lookups, members: Membership, received: ReceivedCopies,
                  records: HostFiles, settings: Settings, standby: StandbyCopier, store: Store,
                  workloads: Workloads, timelines: Timelines, stored_logs: StoredLogs,
-                 is_in_doubt: Callable[[str], bool]) -> None:
+                 is_in_doubt: Callable[[str], bool], holds: Holds) -> None:
+        self._holds = holds
         self._stored_logs = stored_logs
         self._timelines = timelines
         self._is_in_doubt = is_in_doubt
@@ -162,6 +164,10 @@ class DataApi:
         self._log.warning('application %s: a person has accepted its present data', name)
         return {'host': self._host, 'name': name}
 
+    def entries_of(self, name: str) -> list[dict[str, Any]]:
+        """The entries of ``info`` of one application, without their sizes."""
+        return [each for each in self._entries() if each['name'] == name]
+
     def _entries(self) -> list[dict[str, Any]]:
         found = [
             {
@@ -218,18 +224,25 @@ class DataApi:
         size = sum(self._records.disk_usage(path) for path in entry['paths'].values())
         self._sizes.put(entry['copy'], (size, self._clock.monotonic()))
 
-    def _delete(self, entry: dict[str, Any]) -> None:
-        copy, name = entry['copy'], entry['name']
+    def delete_now(self, entry: dict[str, Any]) -> None:
+        """Delete an entry, even the last good data. Raises FilesError, and as the store does."""
+        name = entry['name']
         self._log.warning(
             'application %s: a person deletes %s', name, ', '.join(entry['paths'].values())
         )
-        try:
-            if entry['kind'] == LEFT:
-                self._workloads.data.aside.delete(entry['instance'])
-            elif entry['kind'] == LOG:
-                self._stored_logs.delete(name)
-            else:
-                change_copies(self._store, name, lambda found: found.without(self._host))
+        if entry['kind'] == LEFT:
+            self._workloads.data.aside.delete(entry['instance'])
+        elif entry['kind'] == LOG:
+            self._stored_logs.delete(name)
+        else:
+            with self._received.closed(name):
+                change_copies(self._store, name, lambda found: found.deleted(self._host))
+                self._holds.drop_all(name)
                 self._records.delete(posixpath.join(folder_of(self._engine), name))
+
+    def _delete(self, entry: dict[str, Any]) -> None:
+        copy = entry['copy']
+        try:
+            self.delete_now(entry)
         except RingfleetError as exc:
             self._deleting.put(copy, str(exc))

@@ -18,17 +18,20 @@ from ..lib.clock import Clock
 from ..lib.notes import Notes
 from ..lib.workers import ForEach, Hurry, Lock
 from ..names import LABEL_EXCLUSIVE, LABEL_HELPER, LABEL_STANDBY, TWIN
+from ..network.surroundings.databases import has_database_image
 from ..network.switch.controller import TrafficSwitch
 from ..operations import runner
 from ..operations.steps import Ending, Steps
 from ..rpc.deployment import ALWAYS, EXIT, HEALTHY, NEVER, WAIT, Service
 from ..rpc.operation_record import BACKUP, DEPLOYMENT, SUPERVISION, Operation
+from ..workloads.host_files import FOLDER, HostFiles
 from . import texts
 from .containers import ServiceContainers, running_ids
 from .deployment import Deployment, Record
 from .fresh_copy import FreshCopy
 from .handover import Handover
 from .plan import Running, plan
+from .policy import policy_of
 from .supervision.lookout import Lookout
 from .supervision.supervisor import Supervisor
 
@@ -43,10 +46,12 @@ class Deployments:
     def __init__(self, *, clock: Clock, containers: ServiceContainers, engine: Engine,
                  for_each: ForEach, fresh_copy: FreshCopy, hurry: Hurry, new_id: Callable[[], str],
                  new_lock: Callable[[], Lock], operations: runner.OperationRunner,
-                 lookout: Lookout, supervisor: Supervisor, switch: TrafficSwitch) -> None:
+                 lookout: Lookout, records: HostFiles, supervisor: Supervisor,
+                 switch: TrafficSwitch) -> None:
         self._clock = clock
         self._containers = containers
         self._engine = engine
+        self._files = records
         self._for_each = for_each
         self._fresh_copy = fresh_copy
         self._hurry = hurry
@@ -96,8 +101,8 @@ class Deployments:
             return {'is_busy': True}
         before, containers = self._supervisor.before(name), self._containers.of(name)
         labels = [each.labels for found in containers.values() for each in found]
-        running = {service: self._running(found) for service, found in containers.items()
-                   if running_ids(found)}
+        running = {service: self._running(found, services.get(service, Service()))
+                   for service, found in containers.items() if running_ids(found)}
         planned, refused = plan(services, running,
                                 any(is_true(each.get(LABEL_EXCLUSIVE, '')) for each in labels))
         awaited = {other for each in services.values() if each.is_selected
@@ -171,12 +176,28 @@ class Deployments:
             handover.release()
             self._active.drop(ident)
 
-    def _running(self, containers: Sequence[Summary]) -> Running:
+    def _running(self, containers: Sequence[Summary], service: Service) -> Running:
         first = self._engine.inspect(running_ids(containers)[0])
-        writable = [each['Destination'] for each in first.get('Mounts') or ()
-                    if each.get('RW') and each['Type'] != 'tmpfs']
+        mounts = [each for each in first.get('Mounts') or () if each['Type'] != 'tmpfs']
+        writable = {each['Destination']: each['Source'] for each in mounts if each.get('RW')}
+        may_share = service.changes and (
+            service.share_volumes or policy_of(service.update_config or {}).starts_first)
+        databases = [path for path, source in writable.items() if may_share
+                     if has_database_image(first) or self._has_database(source)]
         return Running(image_name(first), bool(self._switch.ports(first['Id'])),
-                       min(writable, default=''))
+                       min(writable, default=''), min(databases, default=''),
+                       {each.get('Name') or each['Source']: each.get('RW') for each in mounts})
+
+    def _has_database(self, path: str) -> bool:
+        files = self._files
+        try:
+            # The search could hang on a server.
+            return not files.network_storage(path) and bool(
+                files.database_in(path, 0) if files.kind(path) == FOLDER else
+                files.has_database(path))
+        except OSError:
+            # In doubt, only one container gets it.
+            return True
 
     def _resume(self, operation: Operation, state: runner.State) -> Steps[Ending]:
         deployment = self._new(operation.id, operation.subject, Record.from_dict(state['record']))

@@ -127,7 +127,8 @@ class Deployment:
         self._ended_at = self._clock.monotonic()
         handover.expect_no_stop()
         end = ComposeEnd.FAILED if failure else ComposeEnd(self._report)
-        unreached = () if self.record.turn == protocol.RUN_COMPOSE else self._plan.twins
+        unreached = () if self.record.turn == protocol.RUN_COMPOSE else (
+            *self._plan.twins, *self._plan.migrated)
         try:
             ending = yield from self._supervisor.supervise(Deployed(
                 self._ident, self._name, self._before, self._policies, self._take_traffic, end,
@@ -168,7 +169,8 @@ class Deployment:
 
     def _before_compose(self) -> Steps[Failure | None]:
         """Check the twins, take the traffic, and give the command its turn."""
-        failure = (yield from self._check_twins()) if self._plan.twins else None
+        starts_first = self._plan.twins or self._plan.prerequisites
+        failure = (yield from self._check_twins()) if starts_first else None
         if failure and self._policies[failure.service].failure_action != protocol.CONTINUE:
             self._note(failure=replace(failure, log='').to_dict())
             return failure
@@ -180,7 +182,8 @@ class Deployment:
         return None
 
     def _check_twins(self) -> Steps[Failure | None]:
-        yield Progress('starting a twin of %s' % listed(self._plan.twins))
+        yield Progress('starting a twin of %s' % listed(self._plan.twins) if self._plan.twins else
+                       'running %s first' % listed(self._plan.prerequisites))
         self._note(turn=protocol.START_TWINS)
         while self._report != protocol.TWINS_STARTED:
             if self._has_ended():

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ..errors import EngineError, NoSuchContainer, NoSuchImage
 from ..from_dict import FromDict
-from ..names import ALIAS, application_of, container_of, workload_of
+from ..names import ALIAS, application_of, container_of, full_name, workload_of
 from .create_request import image_name
 
 
@@ -118,11 +118,6 @@ def users_of(engine, name):
 def names_no_version(name):
     """Whether a name may mean any version of a program, as "postgres" and "postgres:alpine" do."""
     return _is_tag(name) and not re.match(r'(v|pg)?\d', savable(name, name).rpartition(':')[2])
-
-
-def full_name(name):
-    """A name with its tag and without the default registry."""
-    return re.sub(r'^(docker\.io/)?(library/)?', '', savable(name, name))
 
 
 def missing(engine, wanted):

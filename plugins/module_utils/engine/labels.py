@@ -15,6 +15,7 @@ from ..names import (
     LABEL_AUTO_ROLLBACK,
     LABEL_DOCKER,
     LABEL_EXCLUSIVE,
+    LABEL_FILES,
     LABEL_HOST_NAME,
     LABEL_IGNORE,
     LABEL_IMAGE_NAME,
@@ -29,6 +30,7 @@ from ..names import (
     LABEL_REPLICAS,
     LABEL_RESTART,
     LABEL_RESTART_UNHEALTHY,
+    LABEL_SHARE_VOLUMES,
     LABEL_STANDBY,
     LABEL_STANDBY_MAX_AGE,
     LABEL_VOLUMES,
@@ -57,6 +59,7 @@ _LONGEST_WINDOW_S = 3600
 IGNORABLE = ('address', 'files', 'firewall', 'owner', 'starter')
 # The labels for which an unknown value means the cautious one: (the known values, those to suggest).
 _CHOICES = {LABEL_AUTO_ROLLBACK: (_TRUE + _FALSE, 'true or false'), LABEL_MESH: (_TRUE + _FALSE, 'true or false'),
+            LABEL_SHARE_VOLUMES: (_TRUE + _FALSE, 'true or false'),
             LABEL_VOLUMES: (('empty', ''), 'empty, or remove it'), LABEL_DOCKER: (('any', ''), 'any, or remove it')}
 _PREFIX = 'ringfleet.'
 _OURS = re.compile(r'\s*ringfleet[._-]', re.IGNORECASE)
@@ -211,7 +214,7 @@ def unknown(name, labels, of_project=None):
     """
     found = ['Container %s has the unknown label %s, which has no effect. %s' % (name, label, _advice(label))
              for label in sorted(labels) if _OURS.match(label) or history_label.is_misspelt(label)
-             if label not in (*USER_LABELS, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
+             if label not in (*USER_LABELS, LABEL_FILES, LABEL_MOVE, LABEL_IMAGE_NAME, LABEL_HOST_NAME)]
     if hidden := {label: labels[label] for label in USER_LABELS if label in labels and labels[label] != (of_project or labels).get(label)}:
         try:
             parse(hidden)

@@ -33,6 +33,10 @@ class ComposeFile:
     texts: tuple[str, ...] = ()
     inputs: tuple[str, ...] = ()
     error: str = ''
+    # The inputs without those of builds.
+    definitions: tuple[str, ...] = ()
+    # The keys and names of the volumes that it declares as external.
+    external_volumes: tuple[str, ...] = ()
 
     def may_have(self, *keys: str) -> bool:
         """False if it certainly has none of these keys, at any depth."""
@@ -49,13 +53,26 @@ def parse(content: bytes) -> ComposeFile:
         roots = list(_documents(content))
         services = [name for root in roots for key, value in _items(root, set())
                     if key == 'services' for name, _service in _items(value, set())]
+        external = tuple(_external_volumes(roots))
     except (yaml.YAMLError, RecursionError) as exc:
         mark = getattr(exc, 'problem_mark', None)
         return ComposeFile(error='invalid YAML' + (' in line %d' % (mark.line + 1) if mark else ''))
     pairs = [(key.value, value) for node in _nodes(roots) if node.id == 'mapping'
              for key, value in node.value if key.id == 'scalar']
     return ComposeFile(frozenset(key for key, _value in pairs), frozenset(services), _texts(roots),
-                       _texts(value for key, value in pairs if key in _NAME_FILES))
+                       _texts(value for key, value in pairs if key in _NAME_FILES),
+                       definitions=_texts(value for key, value in pairs if key in _NAME_FILES[1:]),
+                       external_volumes=external)
+
+
+def _external_volumes(roots: Iterable[Any]) -> Iterator[str]:
+    volumes = [each for root in roots for key, value in _items(root, set()) if key == 'volumes'
+               for each in _items(value, set())]
+    for key, volume in volumes:
+        options = dict(_items(volume, set()))
+        if 'external' in options and str(options['external'].value).lower() != 'false':
+            yield from (key, *_texts(options[each] for each in ('name', 'external')
+                                     if each in options))
 
 
 def _documents(content: bytes) -> Iterator[Any]:

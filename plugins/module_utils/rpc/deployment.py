@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from ..notation import word
 
-# What the command has to do now: nothing, start the twins, run Compose, or end.
+# What the command has to do now: nothing, start the migrations and twins, run Compose, or end.
 WAIT, START_TWINS, RUN_COMPOSE, EXIT = 'wait', 'start-twins', 'run-compose', 'exit'
 # What it reports. The last three say how Compose has ended.
 TWINS_STARTED = 'twins-started'
@@ -42,8 +42,12 @@ class Service(NamedTuple):
     is_public: bool = False
     # For people.
     image: str = ''
-    # Why its new version must not run twice, for people; '' if it may.
+    # Why its new version must not start beside the running one, for people; '' if it may.
     obstacle: str = ''
+    # {name of a volume, or path on the host: whether it can write there}
+    mounts: Mapping[str, bool] = {}
+    # The value of the label ringfleet.share_volumes.
+    share_volumes: str = ''
 
 
 def services_of(sent: Mapping[str, Mapping[str, Any]]) -> dict[str, Service]:

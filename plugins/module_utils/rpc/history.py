@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from ..errors import HistoryError
-from ..notation import age, point_id_in, size_text
+from ..notation import age, point_id_in, signed, size_text
 from .client import Client
 from .operation_record import (
     BACKUP,
@@ -173,6 +173,7 @@ def why(point: Answer) -> str:
     text = str(_WHY.get(point['why'], point['why']))
     if point['why'] == 'deployment' and point.get('next_version'):
         text = 'before the deployment of %s' % point['next_version']
+    text = ' '.join(filter(None, (text, signed(point.get('author'), point.get('commit')))))
     notes = [point.get('health', ''), 'another branch' if point.get('is_other_branch') else '',
              'may be damaged' if point.get('may_lack_write') else '']
     return ': '.join(filter(None, (', '.join(filter(None, (text, *notes))), point.get('changes'))))

@@ -260,11 +260,12 @@ class Stops:
     def awaits_start(self, container: Inspected) -> bool:
         """Like ``was_running``, but never for a container whose end may not have been noted yet."""
         is_exited = container['State']['Status'] == 'exited'
-        return is_exited and self._is_noted(container['Id']) and self.was_running(container)
+        return is_exited and self.is_left_down(container['Id']) and self.was_running(container)
 
-    def _is_noted(self, ident: str) -> bool:
+    def is_left_down(self, ident: str) -> bool:
+        """Whether a container that is down ran until Docker or this host went away."""
         noted_before = max(self.booted_at(), self._clock.wall() - round(SETTLED_S * 1000))
-        return ident in self._interrupted or self._seen.get(ident, 0) < noted_before
+        return ident in self._interrupted or self._seen.get(ident, noted_before) < noted_before
 
     def has_just_ended(self, container: Inspected) -> bool:
         """Whether Docker's events may still tell who ended an inspected container. 10 s at most."""

@@ -235,6 +235,9 @@ class CassandraStore(Store):
         check_spec_size(name, sealed)
         self._run(self._prepared.put_spec, (name, digest, bytes(sealed)))
 
+    def drop_specs(self, name):
+        self._run(self._prepared.drop_specs, (name,))
+
     def spec(self, name, digest):
         found = self._read_rows(self._prepared.spec, (name, digest))
         return bytes(found[0].sealed) if found else None

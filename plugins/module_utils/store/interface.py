@@ -211,6 +211,10 @@ class Store(ABC):
         """Store an encrypted creation request. :raises SpecTooLarge: over 1 MiB."""
 
     @abstractmethod
+    def drop_specs(self, name):
+        """Delete all creation requests of a workload."""
+
+    @abstractmethod
     def spec(self, name, digest):
         """The encrypted creation request, or None."""
 

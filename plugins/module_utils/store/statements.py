@@ -54,6 +54,7 @@ class Statements:
         self.drop_placement = prepare('DELETE FROM {ks}.placements WHERE host=? AND name=?')
         self.placements = prepare('SELECT * FROM {ks}.placements WHERE host=?')
         self.put_spec = prepare('INSERT INTO {ks}.specs (name, hash, sealed) VALUES (?, ?, ?)')
+        self.drop_specs = prepare('DELETE FROM {ks}.specs WHERE name=?')
         self.spec = prepare('SELECT sealed FROM {ks}.specs WHERE name=? AND hash=?')
         self.put_move = {name: prepare('UPDATE {ks}.moves SET %s=? WHERE id=?' % name) for name in MOVE_COLUMNS}
         self.move = prepare('SELECT * FROM {ks}.moves WHERE id=?')

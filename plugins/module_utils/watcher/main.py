@@ -179,7 +179,7 @@ def serve(settings, secrets, make_store=_ring_store):
         each.start()
     data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.protocol.checked(watcher.migrations.path_of_data), watcher.logs.read,
                              lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival,
-                             watcher.protocol.checked(watcher.stored_logs.answer))
+                             watcher.protocol.checked(watcher.stored_logs.answer), watcher.transfer.patched, watcher.homes.deliver)
     data_server.start()
     watcher.engine_events.start()
     repeaters = [Repeater(*each, on_bug) for each in watcher.loop.threads.items()]

@@ -74,6 +74,7 @@ from ..data.history.catalogue import Catalogue
 from ..data.history.fetch import Fetcher
 from ..data.history.holds import Holds
 from ..data.history.keeper import Keeper
+from ..data.history.mirrors import Mirrors
 from ..data.history.offsite import OffsiteCopier
 from ..data.history.points import Point
 from ..data.history.recorder import VersionRecorder
@@ -271,7 +272,10 @@ from ..workloads.workloads import Workloads
 from . import gauges, standing_by, summary
 from .compose.api import ComposeApi
 from .compose.files import ProjectFiles
+from .compose.homes import TRACES, Homes
 from .compose.renewed import RenewedFiles
+from .destroy.api import DestroyApi
+from .destroy.remains import Remains
 from .loop import Loop
 from .notify import election, notifier
 from .notify.api import NotifyApi
@@ -557,7 +561,7 @@ class Watcher:
             clock=self.clock, lookout=self.lookout, settings=self.settings,
             standings=self.standings)
         self.recorder = VersionRecorder(
-            judge=self.judge,
+            events=self.events, judge=self.judge,
             replicated=partial(self.rollback.deployed, self.host), lock=self.new_lock(),
             reader=self.version_reader, clock=self.clock, engine=self.engine, host=self.host,
             key=self.key, last_pass=self.last_pass, settings=self.settings, store=self.store,
@@ -597,8 +601,10 @@ class Watcher:
         self.log_handover = LogHandover(
             self.wal_logs, self.log_retention, clock=self.clock, host=self.host, log=self.log,
             members=self.members, owner_of=self._owner_of, store=self.store, transfer=self.transfer)
+        mirrors = Mirrors(engine=self.engine, records=self.records, space=self.space,
+                          transfer=self.transfer)
         self.holds = Holds(
-            is_wanted=writer.is_wanted, new_lock=self.new_lock,
+            is_wanted=writer.is_wanted, mirrors=mirrors, new_lock=self.new_lock,
             spare=self.space.spare, engine=self.engine, host=self.host, key=self.key, log=self.log,
             records=self.records, store=self.store, transfer=self.transfer)
         self.reuse = Reuse(engine=self.engine, host=self.host, log=self.log, records=self.records,
@@ -626,7 +632,7 @@ class Watcher:
             timelines=self.timelines, space=self.space, store=self.store)
         self.auditor = Auditor(
             outside.restic, self.offsite, access=self.access, catalogue=self.catalogue,
-            clock=self.clock, host=self.host, log=self.log,
+            clock=self.clock, host=self.host, lock=self.new_lock(), log=self.log,
             records=self.records, transfer=self.transfer)
         self.journal = Journal(self.records)
 
@@ -1094,7 +1100,8 @@ class Watcher:
                 store=self.store, clock=self.clock),
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
-            lookout=self.lookout, supervisor=self.supervisor, switch=self.traffic_switch)
+            lookout=self.lookout, records=self.records, supervisor=self.supervisor,
+            switch=self.traffic_switch)
 
     def _build_passes(self) -> None:
         listeners = (
@@ -1120,11 +1127,16 @@ class Watcher:
             self.project_files, host=self.host, key=self.key, last_pass=self.last_pass,
             lookups=self.lookups, records=self.records, store=self.store, workloads=self.workloads)
         self.compose = ComposeApi(
-            self.project_files, self.renewed, host=self.host,
+            self.project_files, self.renewed, clock=self.clock, host=self.host,
             key=self.key,
             last_pass=self.last_pass, ledger=self.ledger, lookups=self.lookups,
             records=self.records, replicas=self.replicas, settings=self.settings, store=self.store,
             workloads=self.workloads)
+        self.homes = Homes(
+            self.compose, self.project_files, catalogue=self.catalogue, engine=self.engine,
+            for_each=self.for_each, host=self.host, ledger=self.ledger, lookups=self.lookups,
+            records=self.records, scheduler=self.scheduler, settings=self.settings,
+            store=self.store, transfer=self.transfer)
         self.last_hour = LastHour(self.clock)
         charts = LoadCharts(
             self.last_hour, self.new_pool('load of the page', 4), clock=self.clock, host=self.host,
@@ -1260,6 +1272,8 @@ class Watcher:
             aside(self.replenisher.period_s, 'places of points', only(self.replenisher.run))
             aside(600.0, 'trials', only(self.trials.run))
             aside(20.0, 'restored files', self.restorer.tidy)
+        elif settings.docker_url:
+            aside(300.0, 'mirrors', self.keeper.delete_mirrors)
 
         aside(1.0, 'supervision', only(self.supervisions.run))
         aside(3.0, 'rehearsal', only(self.rehearsal.run))
@@ -1324,15 +1338,28 @@ class Watcher:
                 ledger=self.ledger, lookups=self.lookups, members=self.members,
                 lost_data=self.giving_away.lost_data, standby=self.standby, store=self.store,
                 heard_at=self.heartbeats.heard_at))
+        data_api = DataApi(
+            self.new_pool('old data', 2), inspect_again=self.inspector.forget, clock=self.clock,
+            engine=self.engine, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
+            ledger=self.ledger, log=self.log, lookups=self.lookups, members=self.members,
+            received=self.received, records=self.records, settings=self.settings,
+            timelines=self.timelines, is_in_doubt=self.doubts.is_in_doubt,
+            stored_logs=self.stored_logs, holds=self.holds,
+            standby=self.standby, store=self.store, workloads=self.workloads)
+        register(data_api)
+        self.peer_api.register(Remains(
+            self.new_pool('destroying', 1), auditor=self.auditor, data_api=data_api,
+            engine=self.engine, host=self.host, keeper=self.keeper, key=self.key,
+            ledger=self.ledger, offsite=self.offsite, operations=self.operations,
+            recorder=self.recorder, records=self.records,
+            replenisher=self.replenisher, settings=self.settings, standby=self.standby,
+            store=self.store, timelines=self.timelines, workloads=self.workloads))
         register(
-            DataApi(
-                self.new_pool('old data', 2), inspect_again=self.inspector.forget, clock=self.clock,
-                engine=self.engine, host=self.host, hurry=self.hurry, last_pass=self.last_pass,
-                ledger=self.ledger, log=self.log, lookups=self.lookups, members=self.members,
-                received=self.received, records=self.records, settings=self.settings,
-                timelines=self.timelines, is_in_doubt=self.doubts.is_in_doubt,
-                stored_logs=self.stored_logs,
-                standby=self.standby, store=self.store, workloads=self.workloads))
+            DestroyApi(
+                self.peer_api.call, catalogue=self.catalogue, for_each=self.for_each,
+                homes=self.homes, host=self.host, job_api=self.job_api, ledger=self.ledger,
+                lookups=self.lookups, sets=self.sets, store=self.store, timelines=self.timelines,
+                transfer=self.transfer))
         register(
             ReplicaApi(
                 self.replicas, clock=self.clock, host=self.host,
@@ -1377,7 +1404,7 @@ class Watcher:
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
                 pending_workloads=self.pending_workloads, settings=self.settings))
         for each in (self.garbage, self.renewed, self.compose, self.drills, self.page,
-                     self.job_api):
+                     self.job_api, self.homes):
             register(each)
         operations = OperationApi(
             self.operations, replicated=lambda: list(self.sets.known), api=self.api,
@@ -1400,6 +1427,7 @@ class Watcher:
                 self.project_files, self.participant, self.shelf, self.fetcher, self.run_hosts,
                 self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover):
             self.peer_api.register(part)
+        self.peer_api.add(TRACES, self.homes.traces, {'name': str, 'volumes': list, 'paths': list})
         self.peer_api.register(SecondCopy(
             heard_at=self.heartbeats.heard_at, host=self.host, received=self.received,
             refusals=self.refusals, scheduler=self.scheduler, store=self.store))

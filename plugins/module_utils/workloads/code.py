@@ -35,6 +35,8 @@ _CONTENT, _TIMES = 'content', 'times'
 LARGEST, _LARGEST_KEY, _BLOCK = 1 << 30, 1 << 14, 4096
 # Each change makes a revision and a copy, so code that keeps changing is noticed only so often.
 REST_S = 600.0
+# File timestamps can be up to one kernel tick too early.
+_TICK_NS = 10**7
 Request = Mapping[str, Any]
 Digest = dict[str, str]
 
@@ -90,7 +92,8 @@ class Code:
         now_ns, root = self._clock.wall() * 10**6 - 1, self._files.real(path)
         at_ns, known, found = self._digests.get(path, (0, (), {}))
         is_resting = 0 <= now_ns - at_ns < rest_s * 10**9
-        if known != (root, spared) or not is_resting and self._files.changed_since(root, at_ns):
+        if known != (root, spared) or not is_resting and self._files.changed_since(
+                root, at_ns - _TICK_NS):
             found = self.digest_in(root, path, spared)
             self._digests[path] = now_ns, (root, spared), found
         return found

@@ -114,6 +114,11 @@ class HostFiles(DataFiles):
         """Paths directly in a folder, except NOT_DATA, sorted; empty if it does not exist."""
         return sorted(each.path for each in os.scandir(folder) if _is_data(each.name)) if os.path.isdir(folder) else []
 
+    @staticmethod
+    def put_aside_in(folder):
+        """The paths directly in a folder that have the hidden names of the fleet, sorted."""
+        return sorted(each.path for each in os.scandir(folder) if fnmatch(each.name, NOT_DATA[0])) if os.path.isdir(folder) else []
+
     def pack(self, paths):
         """An archive of files and folders. Equal files give equal archives. Symbolic links are packed with the files that they lead to.
 
@@ -305,22 +310,24 @@ class HostFiles(DataFiles):
             raise FilesError('%s cannot be renamed to %s: %s' % (path, new, exc)) from exc
 
     def move_content(self, folder, new):
-        """Rename all that is in a folder into another. Returns False if the file system refuses that, as between two quotas.
+        """Rename all that is in a folder into another, unless that has the name. Returns False if the file system refuses that, as between two quotas.
 
         :raises FilesError: it has failed halfway.
         """
         try:
-            self._move_content(folder, new)
+            self._move_content(folder, new, replaces=False)
         except OSError as exc:
             if self.children(new):
                 raise FilesError('The content of %s cannot be renamed into %s: %s' % (folder, new, exc)) from exc
             return False
         return True
 
-    def _move_content(self, folder, new):
+    def _move_content(self, folder, new, replaces=True):
         os.makedirs(new, exist_ok=True)
         for each in self.children(folder):
-            os.rename(each, os.path.join(new, os.path.basename(each)))
+            place = os.path.join(new, os.path.basename(each))
+            if replaces or not os.path.lexists(place):
+                os.rename(each, place)
 
 
 def _is_data(name):

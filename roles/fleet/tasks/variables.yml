@@ -4,7 +4,9 @@
     msg: "Nothing was changed on any host. {{ fleet_problems | join('; ') }}"
   when: fleet_problems | length > 0
   vars:
-    fleet_names: "{{ query('ansible.builtin.varnames', '^ringfleet_') | difference(['ringfleet_target'] if fleet_playbook | default('') else []) }}"
+    # Only the playbook deploy needs the secrets of the projects.
+    fleet_names: >-
+      {{ query('ansible.builtin.varnames', '^ringfleet_(?!projects$)') | difference(['ringfleet_target'] if fleet_playbook | default('') else []) }}
     fleet_given: "{{ dict(fleet_names | zip(query('ansible.builtin.vars', *fleet_names))) }}"
     fleet_known: "{{ fleet_variables | combine(fleet_playbook_variables[fleet_playbook | default(fleet_next_playbook) | default('')] | default({})) }}"
     fleet_target: "{{ {'ringfleet_target': fleet_selected} if fleet_selected else {} }}"

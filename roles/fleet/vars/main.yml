@@ -135,6 +135,12 @@ fleet_variables:
   ringfleet_report:
     type: str
     description: file on the controller that the playbook report writes (default ringfleet-report.html in the current folder)
+  ringfleet_projects:
+    type: dict
+    description: the Compose projects that the playbook deploy deploys, each with the options of the module project
+  ringfleet_sources:
+    type: str
+    description: "folder on the controller to which their src is relative (default: that of the inventory)"
   ringfleet_settings:
     type: dict
     description: further settings of the watcher; the error message for an unknown one lists all
@@ -171,6 +177,18 @@ fleet_playbook_variables:
       type: bool
       description: move only the containers for which the other hosts have room (default false)
   exit: *drain
+  deploy:
+    ringfleet_only:
+      type: list
+      elements: str
+      description: "the projects to deploy, separated by commas, or a list (default: all)"
+    ringfleet_force:
+      type: list
+      elements: str
+      description: projects to deploy even if that undoes a rollback or an edit on their host, or begins with empty data (default none)
+    ringfleet_refresh:
+      type: bool
+      description: pull all images again, and build on the newest base images (default false)
   drill:
     ringfleet_target:
       type: list

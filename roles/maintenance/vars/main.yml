@@ -31,3 +31,8 @@ maintenance_addresses: >-
   {{ fleet_members.values() | list
      + maintenance_group | map('extract', hostvars) | map(attribute='ringfleet_more_addresses', default=[]) | flatten | select('search', ':') | list }}
 maintenance_group: "{{ groups[ringfleet_hosts | default('ringfleet')] }}"
+
+# For deploy.yml: lists of projects, and the folder to which their sources are relative.
+maintenance_chosen: "{{ [ringfleet_only | default([], true)] | flatten | map('string') | map('split', ',') | flatten | map('trim') | select | unique }}"
+maintenance_forced: "{{ [ringfleet_force | default([], true)] | flatten | map('string') | map('split', ',') | flatten | map('trim') | select | unique }}"
+maintenance_sources: "{{ ringfleet_sources | default(inventory_dir, true) | default('.', true) | expanduser | realpath }}"

@@ -97,3 +97,17 @@ class TestMariaDB:
             mariadb.wait_for_failover()
         assert tables(mariadb.host, f"volumes/{mariadb.name}") <= stored[mariadb.host]
         assert_sound(mariadb, before)
+
+    def test_a_point_of_large_data_is_read_from_a_mirror_and_is_sound(self, fleet, mariadb):
+        mariadb.grow_to(600)
+        before = int(mariadb.sql("select count(*) from ticks"))
+        mariadb.start_writing()
+        # The second one patches the mirror.
+        for number in range(2):
+            wait_for_patches(mariadb, number)
+            mariadb.host.sh("ringfleet", "backup", mariadb.name)
+        assert all(tables(each, f"ringfleet/standby/{mariadb.name}/mirror") for each in fleet.hosts if each is not mariadb.host)
+        points = mariadb.host.call("history.info", name=mariadb.name)["applications"][0]["points"]
+        mariadb.host.sh("ringfleet", "restore", mariadb.name, "--to", next(each["id"] for each in points if each["why"] == "manual"), "--yes")
+        fleet.until(lambda: mariadb.sql("select 1"), "the database")
+        assert_sound(mariadb, before)

@@ -11,8 +11,8 @@ from simulator.stories.story import ACTIONS, FAULTS, plot_of
 
 SEEDS = range(1, 31)
 # A new copy arrives on a host that lacks the image; a rollback creates a job that was removed; the containers of an interrupted
-# deployment are removed; Watchtower never creates the next container, and the rest moves.
-RARE = (5100, 5168, 5922, 6061)
+# deployment are removed; Watchtower never creates the next container, and the rest moves; a bad version moves with a finished job.
+RARE = (5100, 5168, 5922, 6061, 6830)
 
 
 @variants("seed", (*SEEDS, *RARE), regular=range(4))

@@ -101,8 +101,6 @@ def fail_over(fleet):
 def reboot(fleet):
     power_off(fleet["h1"])
     fleet.run(5)
-    # Docker has its events only in memory.
-    fleet["h1"].engine.first_event = len(fleet["h1"].engine.queue)
     power_on(fleet["h1"])
 
 

@@ -127,6 +127,9 @@ class HostTransfer:
     def copy_back(self, path, new, without=()):
         return self._host.do('copy_back', (path,), lambda: self._inner.copy_back(path, new, without), before_s=_SEND_S)
 
+    def mirror(self, path, new):
+        return self._host.do('mirror', (path,), lambda: self._inner.mirror(path, new), before_s=_SEND_S)
+
     def receive(self, move, sha256):
         return self._inner.receive(move, sha256)
 

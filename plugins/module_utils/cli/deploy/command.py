@@ -11,7 +11,7 @@ from collections.abc import Collection
 from typing import Any
 
 from ...errors import ConfigError
-from ...names import UP
+from ...names import LABEL_SHARE_VOLUMES, UP
 from ...rpc import deployment as protocol
 from ...rpc.client import Client
 from ...rpc.deployment import ALWAYS, AUTO, COMPLETED, HEALTHY, NEVER, Service, reachable
@@ -23,6 +23,7 @@ from .session import Session
 
 _TURN_S = 1.0
 _WAITING = ('--wait', '--wait-timeout')
+_FORCED = 'the command forces Compose to recreate a service that must run once'
 
 
 def is_deployment(command: str, arguments: Arguments) -> bool:
@@ -118,7 +119,9 @@ class DeployCommand:
                     network != '%s_%s' % (self._whole['name'], key)
                     for key, network in networks.items()),
                 image=each.get('image', '') if is_up else '',
-                obstacle=self._obstacle(name) if starts_first else '')
+                obstacle=self._obstacle(name) if starts_first else self._job_obstacle(name),
+                mounts=twins.mounts_of(self._whole, name),
+                share_volumes=each.get('labels', {}).get(LABEL_SHARE_VOLUMES, ''))
         return found
 
     def _outdated(self) -> set[str]:
@@ -131,7 +134,7 @@ class DeployCommand:
         if not self._is_wanted(name):
             return 'it gets no new container'
         if self._repeats_jobs():
-            return 'the command forces Compose to recreate a service that must run once'
+            return _FORCED
         for kind, used in twins.resources_of(self._whole, name).items():
             if used and self._docker.ask(kind[:-1], 'inspect', '--', *used.values()).returncode:
                 return 'it gets new %s' % kind
@@ -150,6 +153,14 @@ class DeployCommand:
                 return ('a secret or config needs the variable %s, which is neither in the shell '
                         "nor in the project's own .env" % variable)
         return ''
+
+    def _job_obstacle(self, name: str) -> str:
+        """Service.obstacle of a service that gets no twin, but may be a migration."""
+        if name not in self._awaited(COMPLETED):
+            return ''
+        if self._whole['services'][name].get('volumes_from'):
+            return 'it has the key volumes_from'
+        return _FORCED if self._repeats_jobs() else ''
 
     def _is_wanted(self, name: str) -> bool:
         """Whether a service is to have a container."""
@@ -174,21 +185,22 @@ class DeployCommand:
     def _deploy(self, session: Session, begun: dict[str, Any]) -> str:
         """Returns SUCCEEDED, or '' if the watcher has ended the deployment."""
         report = ''
-        if begun['twins']:
+        if begun['twins'] or begun['prerequisites']:
             if not session.wait_for(protocol.START_TWINS):
                 return ''
             self._start_prerequisites(begun['prerequisites'])
+            report = protocol.TWINS_STARTED
+        if begun['twins']:
             config = twins.project(self._whole, begun['twins'], begun['id'],
                                    changes.existing(self._docker, self._whole['name']))
             self._docker.compose_config(config, '--progress=quiet', 'up', '--detach')
-            report = protocol.TWINS_STARTED
         if not session.wait_for(protocol.RUN_COMPOSE, report):
             return ''
         self._compose(begun['prerequisites'])
         return protocol.SUCCEEDED
 
     def _start_prerequisites(self, names: Collection[str]) -> None:
-        """Start what the twins depend on, and wait as Compose would for their services."""
+        """Start Plan.prerequisites, and wait as Compose would for their services."""
         if not names:
             return
         docker, arguments, jobs = self._docker, self._arguments, self._awaited(COMPLETED)

@@ -36,10 +36,11 @@ def obstacle(whole: Config, name: str, image_volumes: Collection[str]) -> str:
         return 'the application has the label %s' % LABEL_EXCLUSIVE
     is_writable = {path.rstrip('/'): True for path in image_volumes}
     is_writable.update({each.partition(':')[0]: False for each in service.get('tmpfs', ())})
-    is_writable.update({each['target'].rstrip('/'): each['type'] in ('bind', 'volume') and (
-        not each.get('read_only')) for each in service.get('volumes', ())})
+    # The watcher decides about named volumes and folders.
+    is_writable.update({each['target'].rstrip('/'): each['type'] == 'volume' and not (
+        each.get('source') or each.get('read_only')) for each in service.get('volumes', ())})
     if paths := [path for path in is_writable if is_writable[path]]:
-        return 'it can write to %s' % min(paths)
+        return 'it can write to %s, a volume without a name' % min(paths)
     for key in (*_SINGLE, 'ipc', 'pid'):
         if service.get(key) and (key in _SINGLE or service[key].startswith('service:')):
             return 'it has the key %s' % key
@@ -53,6 +54,19 @@ def resources_of(whole: Config, name: str) -> dict[str, dict[str, str]]:
             'volumes': [each['source'] for each in service.get('volumes', ())
                         if each['type'] == 'volume' and each.get('source')]}
     return {kind: {key: whole[kind][key]['name'] for key in used} for kind, used in keys.items()}
+
+
+def mounts_of(whole: Config, name: str) -> dict[str, bool]:
+    """Service.mounts."""
+    found: dict[str, bool] = {}
+    for each in whole['services'][name].get('volumes', ()):
+        if each['type'] in ('bind', 'volume') and (source := each.get('source')):
+            if each['type'] == 'volume':
+                source = whole['volumes'][source]['name']
+            # Compose writes a dollar sign twice.
+            source = source.replace('$$', '$')
+            found[source] = found.get(source, False) or not each.get('read_only')
+    return found
 
 
 def variables_of(whole: Config, name: str) -> list[str]:

@@ -17,6 +17,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.timestamps import time_of
 from .patches import Patches
+from .shared_reads import SharedReads
 from .tracker import Tracker
 
 _RECORD = 'missed-write'
@@ -52,7 +53,7 @@ class BlockSender:
     """Any thread may call. ``ident`` and ``number``: as for data.sender.Sender."""
 
     def __init__(self, tracker: Tracker, records: RecordFiles, log: Logger) -> None:
-        self._tracker = tracker
+        self._tracker, self._reads = tracker, SharedReads()
         self._record = Record(records, _RECORD)
         self._log = log
         self._lock = threading.Lock()
@@ -74,7 +75,7 @@ class BlockSender:
             known = self._patches.get((host, ident, number))
             if known is None or known.folder != folder:
                 known = self._patches[host, ident, number] = Patches(
-                    self._tracker, folder, self._note_missed)
+                    self._tracker, self._reads, folder, self._note_missed)
             known.used_at = time.monotonic()
             return known
 
@@ -82,7 +83,7 @@ class BlockSender:
         """Those that still have to send the changes of a pause, by their numbers."""
         with self._lock:
             return {key[2]: each for key, each in self._patches.items()
-                    if key[:2] == (host, ident) and each.has_spool}
+                    if key[:2] == (host, ident) and (each.has_spool or each.staged)}
 
     def way(self, folder: str) -> tuple[bool, str]:
         """(whether files of a folder are followed, why a large one is not or '')."""

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 from .extents import Extent, Range, remapped
 
@@ -54,12 +55,12 @@ class Chunks:
         self._looks.append(number + 1)
         return number
 
-    def since(self, look: int, size: int) -> list[Range]:
+    def since(self, look: int, size: int) -> Iterator[Range]:
         """What has changed after a look, up to a size. Each range begins with a chunk."""
         table = bytes(each > look for each in self._looks).ljust(_AGES, b'\0')
         runs = _RUN.finditer(self._ages.translate(table), 0, _count(size))
-        return [(each.start() * CHUNK, min(size, each.end() * CHUNK) - each.start() * CHUNK)
-                for each in runs]
+        return ((each.start() * CHUNK, min(size, each.end() * CHUNK) - each.start() * CHUNK)
+                for each in runs)
 
 
 def _count(size: int) -> int:

@@ -8,14 +8,16 @@ from __future__ import annotations
 import contextlib
 import mmap
 import os
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 
 from ...errors import FilesError
 from ...lib.files.no_links import regular
 from ..transfer.channel import Message
 from .chunks import CHUNK
 from .extents import Range, Unsuitable
+from .shared_reads import SharedReads
 from .tracker import RECENT_DAYS, Look, identity_of
 
 # Bytes of one request.
@@ -94,11 +96,13 @@ def _is_same(file: int, look: Look) -> bool:
         return False
 
 
-def data_of(folder: str, name: str, look: Look, ranges: Sequence[Range]) -> Iterator[Message]:
+def data_of(folder: str, name: str, look: Look, ranges: Sequence[Range],
+            reads: SharedReads) -> Iterator[Message]:
     """The requests that write some ranges. Raises FilesError."""
     if not ranges:
         return
-    with reading(folder, name, look) as read:
+    with reading(folder, name, look) as from_disk:
+        read = partial(reads.read, look, from_disk)
         batch: list[Range] = []
         size = 0
         for part in parts(outside(ranges, look.holes)):
@@ -111,11 +115,11 @@ def data_of(folder: str, name: str, look: Look, ranges: Sequence[Range]) -> Iter
 
 
 def requests(folder: str, name: str, look: Look, ranges: Sequence[Range], before: Note,
-             after: Note) -> Iterator[Message]:
+             after: Note, reads: SharedReads) -> Iterator[Message]:
     """Those that lead from one Note to another. Raises FilesError."""
     last = {'verb': 'write', 'name': name, 'note': asdict(after)}
     if _has_changed(before, look, ranges):
-        yield from data_of(folder, name, look, ranges)
+        yield from data_of(folder, name, look, ranges, reads)
         # All holes are made again: rsync may have read cached data in one.
         yield {**last, 'holes': look.holes}, b''
     elif after != before:
@@ -131,7 +135,7 @@ def _request(name: str, batch: list[Range], read: Callable[[int, int], bytes]) -
     return {'verb': 'write', 'name': name, 'ranges': batch}, b''.join(read(*each) for each in batch)
 
 
-def parts(ranges: Iterator[Range] | Sequence[Range]) -> Iterator[Range]:
+def parts(ranges: Iterable[Range]) -> Iterator[Range]:
     """The same bytes in ranges of at most PART."""
     for start, length in ranges:
         for offset in range(start, start + length, PART):

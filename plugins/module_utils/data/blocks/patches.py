@@ -19,9 +19,11 @@ from typing import IO
 from ...errors import FilesError
 from ...lib.files.disk import Room, room
 from ..transfer.channel import Message
+from ..transfer.staging import Staged
 from . import scrub
 from .extents import Range
 from .patch import Note, Replaced, first_note, next_note, requests
+from .shared_reads import SharedReads
 from .tracker import Look, Tracker
 
 # Sends a request, with its data, to data.blocks.patched on the other host.
@@ -47,8 +49,9 @@ class Patches:
     :param missed: is called with the path of a file whose copy lacks a write, and Note.sure_at.
     """
 
-    def __init__(self, tracker: Tracker, folder: str, missed: Callable[[str, float], None]) -> None:
-        self._tracker = tracker
+    def __init__(self, tracker: Tracker, reads: SharedReads, folder: str,
+                 missed: Callable[[str, float], None]) -> None:
+        self._tracker, self._reads = tracker, reads
         self.folder = folder
         self._missed = missed
         self._looks: dict[str, Look] = {}
@@ -59,6 +62,8 @@ class Patches:
         self.notes: dict[str, Note] = {}
         self.former: dict[str, Note] = {}
         self._spool: _Spool | None = None
+        # The other changes of its pause, unless rsync has sent them.
+        self.staged: Staged | None = None
         # The tracker's obstacle in the last round that could compare whole files.
         self._obstacle = tracker.way(folder)[1]
         self.used_at = time.monotonic()
@@ -106,7 +111,7 @@ class Patches:
 
     def _requests(self, name: str, ranges: list[Range], before: Note,
                   after: Note) -> Iterator[Message]:
-        return requests(self.folder, name, self._looks[name], ranges, before, after)
+        return requests(self.folder, name, self._looks[name], ranges, before, after, self._reads)
 
     def _scrubbed(self, ask: Ask, notes: dict[str, Note]) -> dict[str, Note]:
         """Compare what is due. Returns the Notes that still count."""
@@ -225,7 +230,9 @@ class Patches:
         """Drop the changes of a pause that has failed."""
         if self._spool is not None:
             self._spool.file.close()
-        self._spool = None
+        if self.staged is not None:
+            self.staged.close()
+        self._spool = self.staged = None
 
 
 def _above(folder: str, name: str) -> list[int] | None:

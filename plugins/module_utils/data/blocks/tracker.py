@@ -60,7 +60,9 @@ class Identity(NamedTuple):
 
 @dataclass(frozen=True)
 class Look:
-    """A file at one moment. ``stream`` changes whenever the tracker forgets it."""
+    """A file at one moment. ``stream`` changes whenever the tracker forgets it. ``at``: the
+    monotonic second at its end.
+    """
 
     stream: str
     number: int
@@ -69,6 +71,7 @@ class Look:
     modified_ns: int
     holes: list[Range]
     chunks: Chunks
+    at: float
 
 
 @dataclass
@@ -150,7 +153,7 @@ class Tracker:
     def changed(self, look: Look, number: int) -> list[Range]:
         """What has changed in a file after the look with a number in the same stream."""
         with self._lock:
-            return look.chunks.since(number, look.size)
+            return [*look.chunks.since(number, look.size)]
 
     def way(self, folder: str) -> tuple[bool, str]:
         """(whether it follows any file in a folder, why it does not follow a large one or '')."""
@@ -195,7 +198,8 @@ class Tracker:
                 self._catch_up(device)
             looks = {name: Look(each.stream, each.chunks.end_look(), each.identity,
                                 each.chunks.size, statuses[name],
-                                holes(each.chunks.extents, each.chunks.size), each.chunks)
+                                holes(each.chunks.extents, each.chunks.size), each.chunks,
+                                time.monotonic())
                      for name, each in folder.files.items()}
             for disk in self._disks.values():
                 disk.mark(disk.trace.events.under_way())

@@ -112,6 +112,19 @@ class Archive(Repository):
         for tag in ('id', 'image'):
             yield from [each.id for each in self.scan(**{tag: key})]
 
+    def delete(self, name: str) -> None:
+        """Remove all points of an application, and the images that only they need."""
+        idents, own, others = [], set[str](), set[str]()
+        for each in self.scan():
+            if (point := point_in(each.tags)) is not None:
+                idents += [each.id] * (point.name == name)
+                (own if point.name == name else others).update(point.images)
+        idents += [each.id for key in own - others for each in self.scan(image=key)]
+        if idents:
+            self._restic.forget(self.where(), idents, waits=True)
+        # Also without any, because the last prune may have failed.
+        self._restic.prune(self.where(), True, waits=True)
+
     def expire(self) -> None:
         """Remove the points that have expired by its own points alone: after a fire, those of the
         hosts do not count.

@@ -19,6 +19,7 @@ from ...lib.files.record import Record
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
+from ...lib.workers import Lock
 from ...workloads.host_files import HostFiles
 from ..transfer.ssh import SshTransfer
 from . import placement
@@ -63,7 +64,7 @@ class Auditor:
     """Works on the first host only. ``run`` needs a thread of its own."""
 
     def __init__(self, restic: Restic, offsite: OffsiteCopier, *, access: Access,
-                 catalogue: Catalogue, clock: Clock, host: str,
+                 catalogue: Catalogue, clock: Clock, host: str, lock: Lock,
                  log: Logger, records: HostFiles, transfer: SshTransfer) -> None:
         self._restic = restic
         self._offsite, self._repository = offsite, offsite.repository
@@ -71,6 +72,7 @@ class Auditor:
         self._catalogue = catalogue
         self._clock = clock
         self._host = host
+        self._lock = lock
         self._log = log
         self._transfer = transfer
         self._record = Record(records, 'offsite-audit')
@@ -118,13 +120,36 @@ class Auditor:
             found.append(Problem(kinds.OFFSITE_FAILED, text, subject='probe'))
         return found
 
+    def delete_points(self, name: str) -> None:
+        """As Archive.delete, between two checks. Raises HistoryError."""
+        with self._lock:
+            self._read()
+            if self._is_append_only():
+                raise HistoryError('the repository outside is append-only')
+            if self.is_damaged():
+                raise HistoryError('the repository outside is damaged', _SEE)
+            self._note(expected={key: tags for key, tags in self._audit.expected.items()
+                                 if tags.get('name') != name})
+            self._compared = None
+            try:
+                self._repository.delete(name)
+            finally:
+                self._offsite.relist()
+
+    def _read(self) -> None:
+        self._audit = Audit.from_dict(self._record.entries().get(
+            digest_of(self._repository.where()), {'due_at': self._clock.wall() + _DAY_MS}))
+
     def run(self) -> None:
         """Do all that is due."""
+        with self._lock:
+            self._run()
+
+    def _run(self) -> None:
         if self._access.offsite is None or not self._offsite.is_first():
             self._audit, self._failure, self._compared = Audit(), '', None
             return
-        self._audit = Audit.from_dict(self._record.entries().get(
-            digest_of(self._repository.where()), {'due_at': self._clock.wall() + _DAY_MS}))
+        self._read()
         if self._offsite.failure or not self._repository.exists or not self._pauses.ready('run'):
             return
         try:

@@ -89,6 +89,8 @@ class Keeper:
         self._requested, self._jobs = new_pool('requested points', 8), new_pool('storing', 2)
         # {application: the Hold that a job is storing}. Its points share the manifest's folder.
         self._storing: dict[str, Hold] = {}
+        # The applications whose last Hold was overtaken by a copy. They come first next time.
+        self._overtaken: set[str] = set()
         # The keys of the images that a job is storing.
         self._saving: tuple[str, ...] = ()
         self.room: int | None = None
@@ -191,10 +193,30 @@ class Keeper:
             *(each.point.name for each in self._holds.all()),
             *(each.point.name + ' version' for each in self._timelines.waiting())})
 
+    def delete_points(self, name: str) -> None:
+        """Remove all points of an application, with their data. Raises HistoryError."""
+        with self.writer.alone() as is_alone:
+            if not is_alone or self._is_read():
+                raise HistoryError('its repository is busy')
+            if idents := [each.id for each in self.repository.points(name)]:
+                self.repository.remove(idents, is_full=True)
+            else:
+                # The last prune has failed.
+                self._restic.prune(self._access.local(), True)
+
+    def delete_mirrors(self) -> None:
+        """Instead of ``run``, on a host that keeps no history."""
+        for name in self._received.names():
+            self._holds.drop_all(name)
+            self._holds.tidy(name, None)
+
     def _store_holds(self) -> None:
-        for hold in self._holds.all():
+        for hold in sorted(self._holds.all(), key=lambda it: it.point.name not in self._overtaken):
             if hold.point.why != MANUAL:
+                self._overtaken.discard(hold.point.name)
                 self._try_hold(hold)
+                if hold.point.name in self._overtaken:
+                    return
 
     def _try_hold(self, hold: Hold) -> None:
         name = hold.point.name
@@ -272,7 +294,8 @@ class Keeper:
         """The bytes by which the repository must shrink. A shortage of the disk counts only if it
         lasts, and if giving up points can end it.
         """
-        used, lacking, now = self._space.used(), -self._space.spare(), self._clock.monotonic()
+        used, now = self._space.used(), self._clock.monotonic()
+        lacking = -self._space.spare() - self._space.mirrors()
         over = used - self._space.limit()
         # The default limit follows the free room, which a build or a restore takes for a while.
         is_short = lacking > 0 or over > 0 and not self._space.is_fixed
@@ -285,11 +308,14 @@ class Keeper:
 
     def _look_at_copies(self) -> None:
         """Hold the standby copies that are to become points."""
-        is_needed = self._received.names() or self._space.used() > self._space.share()
+        names = self._received.names()
+        is_needed = names or self._space.used() > self._space.share()
         known = all_copies(self._store) if is_needed else {}
         here = {name: copies for name, copies in known.items() if self._host in copies.hosts}
         own = {each.name for each in self._last_pass.view.managed}
         self._space.copies = {name: known[name] for name in known if name in here or name in own}
+        for name in names:
+            self._holds.tidy(name, here[name].hosts[self._host] if name in here else None)
         for name, copies in here.items():
             copy, stored = copies.hosts[self._host], self.repository.points(name)
             self._holds.notice(name, copies)
@@ -318,11 +344,17 @@ class Keeper:
             if not self.repository.has(point.id):
                 spec = kept(self._store, self._key, point.name, hold.spec_hash)
                 spec = replace(spec, host_names=hold.host_names or spec.host_names)
+                if not self._holds.prepare(hold):
+                    self._overtaken.add(point.name)
+                    return
                 self._store_point(point, spec, hold.idle, folder)
         except HistoryError:
             if point.why == PERIODIC:
                 # The next attempt takes a newer copy.
                 self._holds.drop(point)
+            elif self._clock.wall() > point.taken_at + SHORTAGE_S * 1000 and (
+                    self._space.spare() < point.size):
+                self._holds.make_room(point.name)
             raise
         self._holds.drop(point)
 

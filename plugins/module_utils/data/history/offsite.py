@@ -235,6 +235,10 @@ class OffsiteCopier:
         self.repository.refresh()
         self._listed_at = self._clock.monotonic()
 
+    def is_sending(self) -> bool:
+        """Whether points may be on their way."""
+        return bool(self._sending.all())
+
     def prune(self) -> None:
         """Remove the expired points if that is due. The auditor decides whether the fleet may."""
         now = self._clock.monotonic()

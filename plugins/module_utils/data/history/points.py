@@ -99,6 +99,9 @@ class Point(FromDict):
     # Only without data. ``changes``: from the version before, for people.
     health: str = ''
     changes: str = ''
+    # As in cluster.signatures.Signature.
+    author: str = ''
+    commit: str = ''
 
     @property
     def has_data(self) -> bool:

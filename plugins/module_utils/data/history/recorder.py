@@ -11,12 +11,15 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Protocol
 
+from ...cluster.events import DEPLOYED, ClusterEvents
 from ...cluster.last_pass import LastPass
+from ...cluster.signatures import Signature, signature_at
 from ...cluster.spec_store import kept, kept_if_any
 from ...cluster.standby_copies import keep_newest
 from ...cluster.workload_status import OURS
 from ...engine.create_request import labels_of, name_of
 from ...engine.interface import Engine, Event, Inspected
+from ...engine.layer import ns_of
 from ...errors import EngineError, NoSuchContainer, SealError
 from ...lib.clock import Clock
 from ...lib.notes import Notes
@@ -25,6 +28,7 @@ from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
 from ...model import WorkloadRow
 from ...names import LABEL_MOVE, UP, application_of, is_replica, selects, workload_of
+from ...notation import signed
 from ...settings import Settings
 from ...store.interface import Store
 from ...workloads.workload import Workload
@@ -73,13 +77,14 @@ class VersionRecorder:
         replicas on this host that have the last deployment. With a name, it reads that set first.
     """
 
-    def __init__(self, *, clock: Clock, engine: Engine, host: str, key: bytes, last_pass: LastPass,
-                 lock: Lock, reader: VersionReader,
+    def __init__(self, *, clock: Clock, engine: Engine, events: ClusterEvents, host: str,
+                 key: bytes, last_pass: LastPass, lock: Lock, reader: VersionReader,
                  replicated: Callable[[str], Mapping[str, tuple[str, str]]], settings: Settings,
                  store: Store, timelines: Timelines, judge: Judge) -> None:
         self._judge = judge
         self._clock = clock
         self._engine = engine
+        self._events = events
         self._host = host
         self._key = key
         self._last_pass = last_pass
@@ -179,7 +184,7 @@ class VersionRecorder:
                 if line.point.step and not line.point.branch:
                     timelines.change(name, lambda same: same)
             elif name in owned:
-                self._forget(name)
+                self.forget(name)
             else:
                 self._note_removal(name)
         here = {each.name for each in view.managed}
@@ -234,9 +239,25 @@ class VersionRecorder:
             _starts(found.containers),
             tuple(name_of(each) for each in found.containers
                   if name_of(each) in row.stopped and each['State']['Status'] not in UP))
-        self._timelines.change(row.name, partial(self._observed, seen))
+        created_at = max((ns_of(each['Created']) // 10**6 for each in found.containers), default=0)
+        self._change(row.name, partial(self._observed, seen, created_at))
 
-    def _observed(self, seen: Observation, line: Timeline) -> Timeline:
+    def _change(self, name: str, change: Callable[[Timeline], Timeline]) -> Timeline:
+        """As Timelines.change. Announces a deployment when its author becomes known."""
+        def noting(line: Timeline) -> Timeline:
+            before[:] = line.point.deployment, line.point.author
+            return change(line)
+
+        before: list[object] = []
+        line = self._timelines.change(name, noting)
+        point = line.point
+        if point.author and before != [point.deployment, point.author]:
+            self._events.send(DEPLOYED, name, detail='%s: %s' % (
+                signed(point.author, point.commit), point.changes or point.version))
+        return line
+
+    def _observed(self, seen: Observation, created_at: int, line: Timeline) -> Timeline:
+        """:param created_at: the wall-clock millisecond of its newest container."""
         name, version = seen.point.name, Version({})
         if seen.point.spec_hash:
             spec = kept(self._store, self._key, name, seen.point.spec_hash)
@@ -251,11 +272,15 @@ class VersionRecorder:
                     seen, absent=seen.absent | absent_from(deployed, version),
                     differ=frozenset(part.kind for part in differences(deployed, version)))
         change = timeline.change_of(line, seen)
+        is_created = bool(timeline.by_a_person(line, seen))
         line = timeline.observed(line, seen, change)
         if change in (Change.DEPLOYMENT, Change.AMENDMENT):
             former = self._version(name, line.former) if version.parts else None
             text = changes(former, version) if former else ''
             line = replace(line, point=replace(line.point, changes=text[:300]))
+            if is_created or change is Change.DEPLOYMENT:
+                by = signature_at(self._store, name, created_at) if is_created else Signature()
+                line = replace(line, point=replace(line.point, author=by.author, commit=by.commit))
         return line
 
     def _version(self, name: str, spec_hash: str) -> Version | None:
@@ -326,9 +351,9 @@ class VersionRecorder:
 
         def change(line: Timeline) -> Timeline:
             seen = Observation(point, idents, idents if line.is_restoring else ())
-            return line if line.containers == idents else self._observed(seen, line)
+            return line if line.containers == idents else self._observed(seen, point.taken_at, line)
 
-        line = self._timelines.change(name, change)
+        line = self._change(name, change)
         if line.point.health not in (HEALTHY, health):
             self._set_health(line, health)
         self._replicas[name] = found
@@ -343,9 +368,10 @@ class VersionRecorder:
             self._timelines.change(name, lambda line: line if line.point.why == REMOVAL else (
                 timeline.stepped(replace(line, is_restoring=False), self._clock.wall(),
                                  why=REMOVAL, host=self._host)))
-            self._forget(name)
+            self.forget(name)
 
-    def _forget(self, name: str) -> None:
+    def forget(self, name: str) -> None:
+        """Drop what this host knows of the versions of an application."""
         with self._lock:
             self._timelines.forget(name)
             for notes in (self._last, self._asked, self._healthy_at, self._problems):

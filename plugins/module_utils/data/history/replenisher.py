@@ -99,6 +99,10 @@ class Replenisher:
         names = placement.only_on(history, host, self._clock.wall())
         return 'the only copy of restore points of %s' % listed(names) if names else ''
 
+    def is_copying(self, name: str) -> bool:
+        """Whether points of an application may be on their way to this host."""
+        return self._steps is not None and any(gap.name == name for gap, _at in self._gaps.values())
+
     @method(_LOOK)
     def look(self) -> None:
         """Another host has found work for this one."""

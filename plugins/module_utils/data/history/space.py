@@ -11,7 +11,7 @@ from ...cluster.standby_copies import StandbyCopies
 from ...engine.interface import Engine
 from ...settings import KEYS, Settings
 from ...workloads.host_files import MISSING, HostFiles
-from ..standby.folders import folder_of, next_slot
+from ..standby.folders import MIRROR, folder_of, next_slot
 from .access import Access
 
 # A build or a restore takes room for a while, so only a shortage of this length deletes history.
@@ -46,6 +46,11 @@ class Space:
                 needed += max(copies.size, copy.size) * (1 + is_new)
         return int(self._free_disk() - self._settings.disk_reserve - needed)
 
+    def mirrors(self) -> int:
+        """Roughly what mirrors take. They give it back, so no point or log is removed for it."""
+        return sum(copies.size for name, copies in self.copies.items()
+                   if self._files.kind(folder_of(self._engine, name, MIRROR)) != MISSING)
+
     def used(self) -> int:
         """The size of the repository."""
         return int(self._files.disk_usage(self._access.local().repository))
@@ -64,12 +69,15 @@ class Space:
         """The share. By default more, while a quarter of the disk and room for a restore stay
         free. :param logs: the size of the streamed logs, for a limit that includes them.
         """
-        disk = self._files.room(self._engine.about()['root'])
-        if self.is_fixed or disk is None:
+        if self.is_fixed or self._files.room(self._engine.about()['root']) is None:
             return self.share()
-        restore = max((each.size for each in self.copies.values()), default=0)
-        surplus = min(int(disk.free - disk.total // 4), self.spare() - restore)
-        return max(self.share(), self.used() + logs + surplus)
+        return max(self.share(), self.used() + logs + self.surplus() + self.mirrors())
+
+    def surplus(self) -> int:
+        """What is free beyond a quarter of the disk, and beyond the room for a restore."""
+        disk = self._files.room(self._engine.about()['root'])
+        left = self.spare() - max((each.size for each in self.copies.values()), default=0)
+        return min(left, int(disk.free - disk.total // 4)) if disk is not None else left
 
     def is_full(self) -> bool:
         """Whether the repository must shrink before it takes a point."""

@@ -66,6 +66,13 @@ class Timeline(FromDict):
     restore: str = ''
     restored_digest: str = ''
     is_restoring: bool = False
+    # An application of this name has come from points that another fleet may have made.
+    was_recovered: bool = False
+
+    @property
+    def is_recovered(self) -> bool:
+        """Whether this or an earlier branch has begun with such a point."""
+        return self.was_recovered or self.point.origin == RECOVERED
 
     @property
     def head(self) -> Point:
@@ -128,12 +135,12 @@ def change_of(line: Timeline, seen: Observation) -> Change:
 def _is_other_version(line: Timeline, seen: Observation, is_partial: bool) -> bool:
     kinds = seen.differ
     if not seen.point.release:
-        return bool(_by_a_person(line, seen))
+        return bool(by_a_person(line, seen))
     if not line.point.release:
         return True
     if _has_lost(line, seen) and not line.is_restoring:
-        return bool(kinds if _by_a_person(line, seen) else kinds & {IMAGE, FILE, FOLDER})
-    if _by_a_person(line, seen):
+        return bool(kinds if by_a_person(line, seen) else kinds & {IMAGE, FILE, FOLDER})
+    if by_a_person(line, seen):
         return bool(kinds) or seen.point.release != line.point.release
     if line.is_restoring and line.restored_digest not in ('', line.point.digest):
         return True
@@ -149,7 +156,8 @@ def _has_lost(line: Timeline, seen: Observation) -> bool:
     return not seen.absent.issubset(line.absent)
 
 
-def _by_a_person(line: Timeline, seen: Observation) -> set[str]:
+def by_a_person(line: Timeline, seen: Observation) -> set[str]:
+    """The new containers that the fleet has not created."""
     return set(seen.containers) - set(line.containers) - set(seen.of_the_fleet)
 
 
@@ -169,7 +177,7 @@ def _is_open(line: Timeline, seen: Observation) -> bool:
         return True
     if not last.deployment or line.is_restoring:
         return False
-    if seen.differ == {CONTAINER} and not _by_a_person(line, seen):
+    if seen.differ == {CONTAINER} and not by_a_person(line, seen):
         # After "docker rename", a rollback must still undo the last deployment.
         return True
     if line.is_edit:
@@ -203,10 +211,10 @@ def observed(line: Timeline, seen: Observation, change: Change) -> Timeline:
     step, is_start = after.point.step, _is_start(line, seen)
     created = tuple(sorted(set(seen.containers) - set(line.containers)))
     is_new_rule = point.policy not in ('', UNCLEAR, line.rule) and bool(last.deployment)
-    sets_policy = is_new_rule and bool(_by_a_person(line, seen)) or (
+    sets_policy = is_new_rule and bool(by_a_person(line, seen)) or (
         last.sets_policy and last.policy == point.policy)
     now = replace(after.point, digest=point.digest, health=point.health, sets_policy=sets_policy)
-    if line.is_restoring and line.restored_digest and not _by_a_person(line, seen):
+    if line.is_restoring and line.restored_digest and not by_a_person(line, seen):
         # Another host may have given the same version other options.
         now = replace(now, digest=line.restored_digest)
     if created and last.deployment:

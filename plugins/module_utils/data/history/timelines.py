@@ -84,6 +84,8 @@ class Timelines:
             before = value_in(row, Timeline) if row is not None else self.known.get(
                 name, Timeline(Point('', name, VERSION)))
             line = self._on_a_branch(change(before))
+            if before.is_recovered and not line.is_recovered:
+                line = replace(line, was_recovered=True)
             if line != before or row is None and line.point.step:
                 self._store.swap(row, FleetRow(_KEY + name, json.dumps(line.to_dict())))
             return line
@@ -162,6 +164,17 @@ class Timelines:
             self._plain.pop(name, None)
             self._hurried.drop(name)
             self._save()
+
+    def drop_steps(self, name: str) -> None:
+        """An application is destroyed, so its Steps must not become points."""
+        for each in self._steps:
+            if each.point.name == name:
+                self.done(each)
+
+    def erase(self, name: str) -> None:
+        """Give a later application of this name a Timeline of its own."""
+        self.change(name, lambda _line: Timeline(Point('', name, VERSION)))
+        self.forget(name)
 
     def hurry(self, name: str) -> None:
         """A command needs the last Step of an application now."""

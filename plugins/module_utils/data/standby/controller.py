@@ -324,7 +324,7 @@ class StandbyCopier:
                 self._problems.drop((row.name, each.backup.host))
             elif not self._has_other_cause(row):
                 self._problems.put((row.name, each.backup.host), each.problem(row.name))
-            self._due.put(key, self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began))
+            self._due.put(key, self._clock.monotonic() + each.next_in_s(self._clock.monotonic() - began, (row.name, each.backup.host) in problems))
         self._note_failure(workload, row, [each.error for each in shipments if each.error])
         if refresh and self._refreshes.get(row.name) is refresh and not all(isinstance(each.error, Interrupted) for each in shipments):
             self._refreshes.drop(row.name)
@@ -432,6 +432,7 @@ class StandbyCopier:
             return
         copies = copies_of(self._store, row.name)
         last = shipment.last = copies.hosts.get(shipment.backup.host)
+        shipment.deletions = copies.deletions
         began, offset, before = self._clock.wall(), offset_ms(self._clock), self._offsets.get(key)
         # After somebody has set the clock, the times of files do not tell what has changed.
         same_clock = before is not None and abs(offset - before) < STEP_MS
@@ -458,7 +459,7 @@ class StandbyCopier:
             containers = self._workloads.inspect(workload.id)
             since_ns = min(self._filled.entries().get(row.name, {}).get(slot, _EVER_NS), last.taken_at * 10 ** 6)
             if same_clock and not has_command and not self._sender.changed(copied_data(request), containers, since_ns):
-                self._record(workload, row, shipment.backup.host, last,
+                self._record(workload, row, shipment,
                              replace(last, taken_at=began, pause_ms=0, idle=idle_at_copy(containers, (*row.stopped, *row.finished)),
                                      failed=row.failed, saved_at=self._quiescer.saved_at(containers, data_in(request))), 0)
                 self._offsets.put(key, offset)
@@ -540,7 +541,7 @@ class StandbyCopier:
                            streams=streams, saved_at=saved_at, agents=agents,
                            way=BLOCKS if is_followed else SNAPSHOT if snapshots and not rest else FILES, obstacle=obstacle if rest or not snapshots else '')
         for each in done:
-            each.attempt(lambda each: self._record(workload, row, each.backup.host, each.last,
+            each.attempt(lambda each: self._record(workload, row, each,
                                                    replace(copy, slot=next_slot(each.last), is_asked=each.is_asked and self.is_asked(row.name)),
                                                    last_changes_ms))
             if each.is_open:
@@ -611,13 +612,15 @@ class StandbyCopier:
         if entries:
             self._filled.put(row.name, {**self._filled.entries().get(row.name, {}), **entries})
 
-    def _record(self, workload, row, host, last, copy, last_changes_ms):
-        """Record a complete copy. ``last``: the StandbyCopy that was there before, or None."""
+    def _record(self, workload, row, shipment, copy, last_changes_ms):
+        """Record the complete copy of a Shipment."""
+        host = shipment.backup.host
+
         def change(copies):
             now = self._store.read(WorkloadRow, row.name)
             if (now.owner, now.instance) != (self._host, row.instance):
                 raise MoveRefused('another host has taken it over')
-            if copies.hosts.get(host) != last:
+            if (copies.hosts.get(host), copies.deletions) != (shipment.last, shipment.deletions):
                 raise Interrupted('its last copy was changed, or is to become a restore point')
             number = 1 + max((each.number for each in copies.hosts.values()), default=0)
             copies = replace(copies, hosts={**copies.hosts, host: replace(copy, number=number)}, last_changes_ms=last_changes_ms)

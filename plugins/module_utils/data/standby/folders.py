@@ -18,6 +18,8 @@ HOME = 'ringfleet/standby'
 # in it. It is missing during a transfer.
 ARRIVED = '.arrived'
 LONGEST_NAME = 255
+# Beside the two slots: the folder of data.history.mirrors.
+MIRROR = 'mirror'
 
 
 def folder_of(engine: Engine, *below: object) -> str:

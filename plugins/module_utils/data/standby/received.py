@@ -68,7 +68,7 @@ class ReceivedCopies:
         if row is None or (row.owner, row.instance, row.move) != (source, instance, ''):
             raise MoveRefused('%s does not own the application %s, or it is moving' % (source, instance[:12]))
         if self._closed.get(row.name):
-            raise MoveRefused('A failover of %s is using its copy on %s' % (row.name, self._host))
+            raise MoveRefused('The copy of %s on %s is being deleted, or used by a failover' % (row.name, self._host))
         request = kept(self._store, self._key, row.name, row.spec_hash).request
         wanted = dict(copied_data(request) + project_data(request)).get(number)
         if wanted is None:

@@ -17,7 +17,7 @@ from .. import texts
 from ..verdict import Verdict
 from .folders import next_slot
 
-_AGAIN_S = 60.0
+_SOON_S, _AGAIN_S = 5.0, 60.0
 # Interrupted copies are a problem only if none succeeds for this long.
 _INTERRUPTED_S = 900.0
 
@@ -55,6 +55,8 @@ class Shipment:
     error: Exception | None = None
     is_asked: bool = False
     was_paused: bool = False
+    # StandbyCopies.deletions when it began.
+    deletions: int = 0
 
     @property
     def slot(self) -> str:
@@ -73,11 +75,14 @@ class Shipment:
         if self.is_open:
             self.is_open, self.error = False, exc
 
-    def next_in_s(self, took_s: float) -> float:
+    def next_in_s(self, took_s: float, has_failed_before: bool) -> float:
         """Seconds until the next try. :param took_s: the duration of this one."""
         if isinstance(self.error, TooLong):
             # Each try reads the large files several times.
             return max(_AGAIN_S, min(self.wait_s, took_s))
+        if self.error and not has_failed_before and self.wait_s < _AGAIN_S:
+            # A brief fault, such as a ring timeout on either host, must not cost several periods.
+            return _SOON_S
         return _AGAIN_S if self.error else self.wait_s
 
     def problem(self, name: str) -> Problem:

@@ -33,7 +33,7 @@ _ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-leve
 _COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(blocks|%s)\n' % _ARGUMENTS)
 _SYNC = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) sync\n')
 _LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
-_OTHER = re.compile(r'([^ ]+) (call|docker|wal)\n')
+_OTHER = re.compile(r'([^ ]+) (call|deliver|docker|wal)\n')
 _IDLE_S = 30.0
 _REFUSED = 2
 
@@ -61,10 +61,11 @@ class DataServer(UnixServer):
         written; raises RingfleetError if there is none. :param logs_of: ``(workload, number of lines)`` to the last lines of its logs.
     :param answer: the text of a request of another watcher to the text of the answer. :param connect: name of a host to a new connection to the Docker
         engine for it; raises RingfleetError if it may have none. :param arrived: called with the id of the move and the path after each transfer.
-    :param wal: as data.wal.stored.StoredLogs.answer.
+    :param wal: as data.wal.stored.StoredLogs.answer. :param patched: SshTransfer.patched. :param deliver: as watcher.compose.homes.Homes.deliver.
     """
 
-    def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None, wal=None):
+    def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None, wal=None, patched=None, deliver=None):
+        self._deliver = deliver
         self._wal = wal
         self._path_of = path_of
         self._logs_of = logs_of
@@ -73,7 +74,7 @@ class DataServer(UnixServer):
         self._arrived = arrived or (lambda _move, _path: None)
         # {(host, move): the paths whose last transfer may be only in memory}
         self._unsynced = {}
-        self._patched = PatchedFiles()
+        self._patched = patched or PatchedFiles()
         path = os.path.join(folder, SOCKET)
         super().__init__(path, _Handler, 'data')
         # The SSH user has the group of the folder.
@@ -89,6 +90,8 @@ class DataServer(UnixServer):
         try:
             if other is not None and other.group(2) == 'docker':
                 return opened.enter_context(self._connect(other.group(1)))
+            if other is not None and other.group(2) == 'deliver':
+                return self._deliver(other.group(1), files)
             if other is not None and other.group(2) == 'wal':
                 channel.serve(files[0], files[1], lambda request, data: self._wal(other.group(1), request, data))
                 return 0

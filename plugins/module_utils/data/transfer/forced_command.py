@@ -12,6 +12,7 @@ It runs without privileges, for the other host that its second argument names. `
   With ``blocks`` in place of rsync's options, the watcher patches large files (data/blocks/patched.py).
 - ``logs WORKLOAD LINES``: the watcher prints them.
 - ``call``: the watcher answers a request of the other watcher.
+- ``deliver``: the watcher runs "ringfleet --deliver", for a deployment that a controller has given to the other host.
 - ``wal``: the watcher stores and reads the logs of databases (data/transfer/channel.py).
 - ``docker``: one connection to the Docker engine, for "ringfleet compose" on the other host. The watcher opens it. Its restart does not end it.
 """
@@ -85,7 +86,7 @@ def main(folder, host, command, stream):
     if image:
         receive_image(os.path.join(folder, 'incoming', '%s.tar' % image.group(1)), stream)
         return 0
-    if command.startswith(('data ', 'logs ')) or command in ('call', 'docker', 'wal'):
+    if command.startswith(('data ', 'logs ')) or command in ('call', 'deliver', 'docker', 'wal'):
         try:
             return hand_over(os.path.join(folder, SOCKET), host, command)
         except (FileNotFoundError, ConnectionError):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import subprocess
 
-from ...lib.files.changes import SKIP_NOT_DATA
+from ...lib.files.changes import SKIP_NOT_DATA, null_terminated
 
 # Fewer bytes in holes are sent sooner than another rsync has started.
 _LEAST = 1 << 20
@@ -21,15 +21,14 @@ def sparse_files(path: str) -> list[bytes]:
     holes together are small. Skips what cannot be read: the copy reports that."""
     command = ['find', path + '/.' if os.path.isdir(path) else path, '-ignore_readdir_race',
                *SKIP_NOT_DATA, '-type', 'f', '-size', '+64k', '-printf', r'%s %b %P\0']
-    found, total, rest = [], 0, b''
+    found, total = [], 0
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as find:
-        while find.stdout and (chunk := find.stdout.read(1 << 16)):
-            *entries, rest = (rest + chunk).split(b'\0')
-            for size, blocks, name in (each.split(b' ', 2) for each in entries):
-                unused = int(size) - int(blocks) * _BLOCK
-                if unused > 0 and _has_hole((os.fsencode(path) + b'/' + name).rstrip(b'/')):
-                    found.append(name)
-                    total += unused
+        for entry in null_terminated(find.stdout) if find.stdout else ():
+            size, blocks, name = entry.split(b' ', 2)
+            unused = int(size) - int(blocks) * _BLOCK
+            if unused > 0 and _has_hole((os.fsencode(path) + b'/' + name).rstrip(b'/')):
+                found.append(name)
+                total += unused
     return found if total >= _LEAST else []
 
 

@@ -66,12 +66,7 @@ class Patching:
             time.sleep(max(0.0, allowed_at - time.monotonic()))
 
 
-def is_over(ends_at: float | None) -> bool:
-    """Whether a monotonic second has passed. None never does."""
-    return ends_at is not None and time.monotonic() >= ends_at
-
-
 def check_time(host: str, ends_at: float | None) -> None:
     """:raises TransferTimeout: the time of a transfer is over."""
-    if is_over(ends_at):
+    if ends_at is not None and time.monotonic() >= ends_at:
         raise TransferTimeout('Data could not be copied to %s: it took too long' % host)

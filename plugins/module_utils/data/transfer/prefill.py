@@ -24,7 +24,8 @@ def prefill(path: str, new: str, copies: LocalCopies | None = None) -> None:
     """
     # In a folder with content, cp could write through a symbolic link.
     if os.path.isdir(path) and _is_empty(new):
-        (copies or LocalCopies()).run(['cp', '-a', '--reflink=auto', '--', path + '/.', new + '/'])
+        (copies or LocalCopies()).run(['cp', '-a', '--reflink=auto', '--', path + '/.', new + '/'],
+                                      new)
 
 
 def _is_empty(folder: str) -> bool:

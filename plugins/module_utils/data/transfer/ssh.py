@@ -23,16 +23,21 @@ from functools import partial
 from urllib.parse import quote
 
 from ...errors import EngineError, FilesError, SameSource, TransferTimeout
-from ...lib.files.changes import MARGIN_NS, QUICK, SKIP_NOT_DATA, changed_after, has_changes, is_only_overwritten, search
+from ...lib.files.changes import MARGIN_NS, QUICK, has_changes, is_only_overwritten, search
+from ...lib.files.mount_table import kinds_at
 from ...lib.ssh import USER, known_host, refusal, ssh_command
 from ...names import NOT_DATA
 from ...rpc import envelope
 from ..blocks.block_sender import is_move
+from ..blocks.patched import PatchedFiles
 from .channel import Channel
 from .holes import sparse_files
 from .local_copies import LocalCopies
-from .patching import Patching, check_time, is_over
+from .mirror import Mirror
+from .modified import ModifiedFiles
+from .patching import Patching, check_time
 from .prefill import prefill
+from .staging import stage
 
 # Times are compared with their nanoseconds: by default rsync misses a second write of the same size within one second.
 _OPTIONS = ('-aHAXS', '--numeric-ids', '--modify-window=-1', '--stats', '--info=progress2',
@@ -48,6 +53,8 @@ _SENT = re.compile(rb'^Total bytes sent: ([0-9,]+)$', re.MULTILINE)
 # Exit statuses of rsync. The first one also stands for a file that has shrunk or vanished during its copy.
 _PARTIAL, _VANISHED = 23, 24
 _TRIES = 3
+# Bytes of a list of changed files that may wait for the end of a pause.
+_SHORT_LIST = 1 << 18
 
 
 class SshTransfer:
@@ -61,6 +68,13 @@ class SshTransfer:
         self._settings = settings
         self._folder = os.path.join(settings.state_dir, 'transfer')
         self._local = LocalCopies()
+        self._modified = ModifiedFiles(settings.state_dir)
+        # {folder: its Mirror}
+        self._mirrors = {}
+        # (host, move) of what may be only in the memory of that host.
+        self._unsynced = set()
+        # What other hosts have patched here.
+        self.patched = PatchedFiles()
         # Part of the names of the sockets of shared connections.
         self.generation = 0
 
@@ -130,19 +144,33 @@ class SshTransfer:
         is_urgent = bool(is_paused or limit_s is not None or is_last and since_ns)
         session = partial(self._session, row, move, number, path, syncs_later, progress, ends_at)
         rsync = partial(self._copy_files, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent)
+        # What a failed pause has left must not overwrite this.
+        for each in self._spooled(row, move).values() if not is_paused else ():
+            each.discard()
+        if not syncs_later:
+            self._unsynced.discard((row.host, move))
         try:
             patches = self._blocks.patches(row.host, move, number, path) if self._blocks and follows and original == path and os.path.isdir(path) else None
-            if patches is None or not patches.begin(is_urgent, is_paused and syncs_later):
+            if patches is None:
                 return rsync(())
-            if is_paused and syncs_later and patches.spool(partial(check_time, row.host, ends_at)):
-                return rsync(patches.notes)
+            is_followed = patches.begin(is_urgent, is_paused and syncs_later)
+            others = partial(self._other_changes, path, since_ns, ends_at)
+            # Staging relies on file timestamps, and XFS does not update them when it exchanges two files.
+            if is_paused and syncs_later and (patches.spool(partial(check_time, row.host, ends_at)) if is_followed else kinds_at(path) == {'ext4'}):
+                # The trial of a pause has no limit.
+                if (changed := others(patches.notes)) and limit_s is not None:
+                    patches.staged = stage(path, changed, os.path.dirname(self._settings.socket))
+                return 0 if changed == [] or patches.staged else rsync(patches.notes)
+            if not is_followed:
+                return rsync(())
             sent = 0
             # Before a first round, the other host has nothing.
             if since_ns or patches.former:
                 with session() as patching:
                     patches.send(patching.ask, not is_urgent)
                 sent = patching.sent
-            sent += rsync(patches.notes)
+            if not (is_paused and patches.notes and others(patches.notes) == []):
+                sent += rsync(patches.notes)
             if patches.can_adopt and not is_urgent:
                 with session() as patching:
                     patches.adopt(patching.ask, is_move(move))
@@ -155,27 +183,36 @@ class SshTransfer:
         @contextlib.contextmanager
         def command():
             with self._ssh(row) as ssh_command:
-                yield [*ssh_command, '-l', USER, row.address, 'data', move, str(number), quote(os.path.basename(path)), *['unsynced'] * syncs_later, 'blocks']
+                yield [*ssh_command, '-l', USER, row.address, *self._data_request(row, move, number, path, syncs_later), 'blocks']
 
         return Patching(row.host, command, progress, ends_at, self._settings.copy_kib_s)
 
+    def _data_request(self, row, move, number, path, syncs_later):
+        """The remote command that receives one part of the data."""
+        if syncs_later:
+            self._unsynced.add((row.host, move))
+        return ['data', move, str(number), quote(os.path.basename(path)), *['unsynced'] * syncs_later]
+
+    @contextlib.contextmanager
+    def _rsync_to(self, row, move, number, path, syncs_later):
+        """(rsync with the options of each transfer, its last argument), while the context is open."""
+        with self._ssh(row) as ssh_command:
+            # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
+            command = ['rsync', *_OPTIONS, '--inplace', '-e', ' '.join(ssh_command),
+                       '--rsync-path=%s' % ' '.join(self._data_request(row, move, number, path, syncs_later))]
+            if self._settings.copy_kib_s:
+                command.append('--bwlimit=%d' % self._settings.copy_kib_s)
+            yield command, '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
+
     def _copy_files(self, row, move, number, path, since_ns, progress, ends_at, without, is_last, original, is_paused, syncs_later, is_urgent, patched):
         """The part of ``copy`` that rsync does. :param patched: the relative paths of the files that it leaves alone."""
-        if is_paused and since_ns and patched and self._has_changed_only(path, patched, since_ns - MARGIN_NS, ends_at):
-            return 0
-        with self._ssh(row) as ssh_command, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified, \
-                tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as excluded:
-            # The target writes into existing files, except in a folder with hard links or many files (data/transfer/data_server.py).
-            command = ['rsync', *_OPTIONS, *('--exclude=%s' % each for each in without), '--inplace',
-                       '--rsync-path=data %s %d %s%s' % (move, number, quote(os.path.basename(path)), ' unsynced' if syncs_later else ''),
-                       '-e', ' '.join(ssh_command)]
+        with self._rsync_to(row, move, number, path, syncs_later) as (command, target), \
+                tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified, tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as excluded:
+            command += ['--exclude=%s' % each for each in without]
             if patched:
                 excluded.writelines(b'/%s\0' % os.fsencode(name) for name in patched)
                 excluded.flush()
                 command += ['--from0', '--exclude-from=%s' % excluded.name]
-            if self._settings.copy_kib_s:
-                command.append('--bwlimit=%d' % self._settings.copy_kib_s)
-            target = '%s@%s:./' % (USER, '[%s]' % row.address if ':' in row.address else row.address)
 
             def send(*options, source=path + '/'):
                 return self._rsync(row, [*command, *options, source, target], progress, ends_at)
@@ -184,35 +221,54 @@ class SshTransfer:
             sent = 0 if is_urgent else self._create_holes(command, path, target, progress)
             if os.path.isfile(path):
                 return sent + _sent(send(*['--ignore-times'] if since_ns and has_changes(original, since_ns - 1) else [], source=path))
-            if since_ns:
-                _list_modified(original, since_ns, modified, ends_at)
+            if since_ns or not is_urgent:
+                self._modified.write(original, since_ns, modified, ends_at)
             sent += 0 if _lists_only(modified.name, patched) else _send_listed(send, modified.name)
             if is_paused and sent and is_only_overwritten(path, since_ns - 1):
                 return sent
             if is_last and since_ns and search(path, ['-false'], QUICK) is None:
                 # ACLs and extended attributes take half of the time. Those that have changed were in the list, except for the folder itself.
                 statistics = send('--delete', '--no-acls', '--no-xattrs')
-                # What is in a renamed folder keeps its times, so it has just been created without them.
+                # If the target was missing a file, rsync has just created it without its ACLs and attributes.
                 if _WRITTEN.findall(statistics) == [b'0', b'0']:
                     send('--exclude=*')
                     return sent + _sent(statistics)
             return sent + _sent(send('--delete'))
 
-    def _has_changed_only(self, folder, names, since_ns, ends_at):
-        """Whether nothing in a folder has changed since a time, except for some files."""
-        with tempfile.NamedTemporaryFile(dir=self._settings.state_dir) as modified:
-            _list_modified(folder, since_ns, modified, ends_at)
-            return os.stat(folder).st_ctime_ns < since_ns and _lists_only(modified.name, names)
+    def _other_changes(self, folder, since_ns, ends_at, patched):
+        """The relative paths of all that may have changed since a round, except for some files. None if they are many, or unknown."""
+        since_ns -= MARGIN_NS
+        is_changed = os.stat(folder).st_ctime_ns >= since_ns
+        with tempfile.TemporaryFile(dir=self._settings.state_dir) as modified:
+            if since_ns <= 0 or self._modified.write(folder, since_ns, modified, ends_at):
+                return None
+            modified.seek(0)
+            text = modified.read(_SHORT_LIST)
+        names = [name for each in text.split(b'\0')[:-1] if (name := os.fsdecode(each[2:])) not in patched]
+        return None if len(text) == _SHORT_LIST else names + ['.'] * is_changed
 
     def sync(self, row, move):
         """Return when all that ``copy`` has sent with ``syncs_later`` is on the disk of the target. :raises EngineError: it may not be."""
-        for number, patches in (self._blocks.spooled(row.host, move) if self._blocks else {}).items():
-            with self._session(row, move, number, patches.folder) as patching:
-                patches.send_spool(patching.ask)
+        for number, patches in self._spooled(row, move).items():
+            with contextlib.ExitStack() as stack:
+                stack.callback(patches.discard)
+                # First, because only the patches notice a reboot of the target. Without them, it waits for the disk at once.
+                if staged := patches.staged:
+                    command, target = stack.enter_context(self._rsync_to(row, move, number, patches.folder, patches.has_spool))
+                    self._rsync(row, [*command, '--delete', '--ignore-times', '--from0', '--filter=merge %s' % staged.rules, '%s/' % staged.folder, target],
+                                lambda _sent: None, None)
+                if patches.has_spool:
+                    patches.send_spool(stack.enter_context(self._session(row, move, number, patches.folder)).ask)
+        if (row.host, move) not in self._unsynced:
+            return
+        self._unsynced.discard((row.host, move))
         with self._ssh(row) as ssh_command:
             status, _text, output = self._run([*ssh_command, '-l', USER, row.address, 'data', move, 'sync'], lambda _sent: None, None)
         if status:
             raise EngineError('Data could not be written to the disk of %s: %s' % (row.host, _failure('ssh', status, output)))
+
+    def _spooled(self, row, move):
+        return self._blocks.spooled(row.host, move) if self._blocks else {}
 
     def way(self, path):
         """As BlockSender.way."""
@@ -283,9 +339,16 @@ class SshTransfer:
         if not without:
             prefill(path, new, self._local)
         ends = ['--exclude=%s' % each for each in without] + ([path, new] if os.path.isfile(path) else ['--delete', path + '/', new + '/'])
-        status, error = self._local.run(['rsync', *_OPTIONS, *ends])
+        status, error = self._local.run(['rsync', *_OPTIONS, *ends], new)
         if status:
             raise EngineError('Data could not be copied to %s: %s' % (new, _failure('rsync', status, error)))
+        self.patched.note_duplicate(path, new)
+
+    def mirror(self, path, new):
+        """As Mirror.update, for the mirror in the folder ``new``."""
+        for gone in [each for each in list(self._mirrors) if not os.path.exists(each)]:
+            self._mirrors.pop(gone, None)
+        self._mirrors.setdefault(new, Mirror(new, self.patched.journal, self._settings.state_dir, self.copy_back)).update(path)
 
     def local_progress(self):
         """A value that changes while ``copy_back`` makes progress."""
@@ -390,7 +453,7 @@ def _send_listed(send, names):
 
 
 def _lists_only(listed, names):
-    """Whether a list of ``_list_modified`` has no other paths than these."""
+    """Whether a list of ModifiedFiles has no other paths than these."""
     entries = {b'./%s' % os.fsencode(name) for name in names}
     with open(listed, 'rb') as stream:
         # The list may be very long.
@@ -423,18 +486,3 @@ def _limited(process, ends_at):
         raise
     finally:
         timer.cancel()
-
-
-def _list_modified(folder, at_ns, stream, ends_at):
-    """Write the relative paths of the files and folders that have changed since a time into a file, each followed by a null byte, as rsync reads them.
-
-    :raises EngineError: the folder cannot be read, or there was not enough time.
-    """
-    # Without "./", rsync takes a name that begins with # or ; for a comment, such as MySQL's #innodb_redo.
-    with subprocess.Popen(['find', folder, '-mindepth', '1', '-ignore_readdir_race', *SKIP_NOT_DATA, '(', *changed_after(at_ns - 1), ')', '-printf', './%P\\0'],
-                          stdin=subprocess.DEVNULL, stdout=stream, stderr=subprocess.PIPE) as find, _limited(find, ends_at):
-        errors = find.stderr.read().decode('utf-8', 'replace')
-    if find.returncode and is_over(ends_at):
-        raise TransferTimeout('The modified files of %s cannot be listed: it took too long' % folder)
-    if find.returncode:
-        raise EngineError('The modified files of %s cannot be listed: %s' % (folder, errors.partition('\n')[0] or _failure('find', find.returncode, '')))

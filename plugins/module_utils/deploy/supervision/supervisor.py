@@ -13,6 +13,7 @@ from typing import Any
 
 from ...cluster import record
 from ...cluster.last_pass import LastPass
+from ...cluster.signatures import signature_at
 from ...data.history.timeline import EDITS_MS
 from ...data.history.timelines import Timelines
 from ...data.standby.pause_gate import PauseGate
@@ -31,6 +32,7 @@ from ...lib.clock import Clock
 from ...lib.texts import listed
 from ...model import WorkloadRow
 from ...names import LABEL_AUTO_ROLLBACK, LABEL_MOVE, LABEL_STANDBY
+from ...notation import signed
 from ...operations.runner import OperationRunner
 from ...operations.steps import Ending, Progress, Steps, Wait
 from ...rpc import deployment as actions
@@ -73,7 +75,7 @@ class Deployed:
     may_repeat: bool = False
     # Only for a replica: ReplicaSet.version.
     version: str = ''
-    # The services with twins, if the deployment has ended before Compose could replace them.
+    # The services with twins or early migrations, if Compose has not come to replace them.
     unreached: Sequence[str] = ()
 
     def tolerates(self, failure: Failure) -> bool:
@@ -490,7 +492,10 @@ class Supervisor:
 
     def _failed(self, deployed: Deployed, text: str) -> Ending:
         report = self._report(deployed, text)
-        self._close(deployed, report=report, reported_until=self._clock.wall() + _REPORTED_MS)
+        by = signature_at(self._store, deployed.name, self._clock.wall())
+        told = '%s\nIt was deployed %s.' % (report, signed(by.author, by.commit)) if (
+            by.author) else report
+        self._close(deployed, report=told, reported_until=self._clock.wall() + _REPORTED_MS)
         return Ending(report, FAILED)
 
     def _close(self, deployed: Deployed, **fields: Any) -> None:

@@ -21,7 +21,7 @@ from ...engine.layer import ns_of
 from ...errors import HistoryError, NoSuchImage
 from ...lib.clock import Clock
 from ...model import WorkloadRow
-from ...names import UP, is_compose_predecessor, is_compose_successor
+from ...names import LABEL_MOVE, UP, is_compose_predecessor, is_compose_successor
 from ...operations.steps import Ending, Progress, Steps
 from ...operations.waiting import Waiting
 from ...replicas.rollback import Rollback
@@ -199,7 +199,8 @@ class WayBack:
     def keep_down(self, name: str) -> Steps[None]:
         """Let no host start the containers that Compose has only created."""
         unstarted = [name_of(each) for each in self._lookout.containers(name)
-                     if each['State']['Status'] == 'created' and not each['State'].get('Error')]
+                     if each['State']['Status'] == 'created' and not each['State'].get('Error')
+                     if LABEL_MOVE not in labels_of(each)]
         if unstarted:
             row = yield from self._adopted(name)
             for each in unstarted:

@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import subprocess
 import time
+from collections.abc import Iterator
+from typing import IO
 
 from ...errors import FilesError
 from ...names import NOT_DATA
@@ -74,17 +77,39 @@ def search(path: str, condition: list[str], most: int | None = None) -> bool | N
     command = ['find', root, '-ignore_readdir_race', *SKIP_NOT_DATA]
     command += ['(', *condition, ')', '-printf', r'\1', '-quit', '-o', '-printf', r'\2']
     # One pipe for both, so that many errors cannot block it. Their texts have no such bytes.
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as find:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          env=in_english()) as find:
         output = find.stdout.read(-1 if most is None else most + 1) if find.stdout else b''
         if _MATCH in output:
             return True
         if most is not None and len(output) > most:
             find.kill()
             return None
-    if find.returncode:
-        reason = output.replace(_OTHER, b'').decode('utf-8', 'replace').partition('\n')[0]
+    if reason := failure_of(find.returncode, output.replace(_OTHER, b''), root):
         raise FilesError('%s cannot be read: %s' % (path, reason))
-    return False
+    # Something has been deleted meanwhile.
+    return bool(find.returncode)
+
+
+def null_terminated(stream: IO[bytes]) -> Iterator[bytes]:
+    """The entries in the output of "find", each of which ends with a null byte."""
+    rest = b''
+    while chunk := stream.read(1 << 16):
+        *entries, rest = (rest + chunk).split(b'\0')
+        yield from entries
+
+
+def in_english() -> dict[str, str]:
+    """The environment of a "find" whose errors go to ``failure_of``."""
+    return {**os.environ, 'LC_ALL': 'C'}
+
+
+def failure_of(status: int, errors: bytes, top: str) -> str:
+    """Why "find" has failed, or ''. It reports folders that vanish despite its option for that."""
+    lines = errors.decode('utf-8', 'replace').splitlines()
+    if status == 1 and lines and os.path.lexists(top):
+        return next((each for each in lines if not each.endswith(os.strerror(errno.ENOENT))), '')
+    return (*lines, 'find exited with status %d' % status)[0] if status else ''
 
 
 def find_time(at_ns: int) -> str:

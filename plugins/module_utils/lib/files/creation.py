@@ -13,10 +13,8 @@ import ctypes
 import os
 import struct
 import subprocess
-from collections.abc import Iterator
-from typing import IO
 
-from .changes import find_time
+from .changes import find_time, null_terminated
 
 _LIBC = ctypes.CDLL(None)
 _AT_FDCWD, _AT_SYMLINK_NOFOLLOW, _STATX_BTIME = -100, 0x100, 0x800
@@ -43,16 +41,8 @@ def restored_file(path: str, from_ns: int, to_ns: int) -> str:
                '-print0']
     # Files of a running application may vanish meanwhile, so errors do not count.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as find:
-        for name in _names(find.stdout) if find.stdout else ():
+        for name in null_terminated(find.stdout) if find.stdout else ():
             if from_ns < created_ns(os.fsdecode(name)) < to_ns:
                 find.kill()
                 return name.decode('utf-8', 'replace')
     return ''
-
-
-def _names(stream: IO[bytes]) -> Iterator[bytes]:
-    """The names in a stream, each of which ends with a null byte."""
-    rest = b''
-    while chunk := stream.read(1 << 16):
-        *names, rest = (rest + chunk).split(b'\0')
-        yield from names

@@ -12,6 +12,10 @@ from dataclasses import dataclass
 
 from .mount_table import local_disks, mounts
 
+# Background work writes at most so many bytes before it waits for the disk. The ring's writes
+# would otherwise queue up behind gigabytes, and time out.
+MOST_UNWRITTEN = 32 << 20
+
 
 @dataclass(frozen=True)
 class Room:
@@ -47,4 +51,9 @@ def sync() -> None:
     # sync(2) would wait for a server that hangs, and not even SIGKILL ends that. A mount may have
     # vanished, or only its owner may open it. The sync of uutils would then skip all others.
     for path in local_disks(table):
-        subprocess.run(['sync', '-f', '--', path], stderr=subprocess.DEVNULL, check=False)
+        sync_disk_of(path)
+
+
+def sync_disk_of(path: str) -> None:
+    """Write the modified pages of one file system, if the path exists."""
+    subprocess.run(['sync', '-f', '--', path], stderr=subprocess.DEVNULL, check=False)

@@ -163,10 +163,15 @@ def has_late_times(path: str) -> bool:
     """Whether a write through mmap at or below a path may change the time of its file only when
     the page is written to the disk, as with FUSE. Elsewhere, the first write to a clean page does.
     """
+    return not kinds_at(path).issubset(_EXACT_TIMES)
+
+
+def kinds_at(path: str) -> set[str]:
+    """The types of the file systems at and below a path."""
     table = mounts()
     real = _followed(path, table)
     below = [each for each in table if each.point.startswith(real + '/')]
-    return any(each.kind not in _EXACT_TIMES for each in (_nearest(real, table), *below))
+    return {each.kind for each in (_nearest(real, table), *below)}
 
 
 def _mount_at(path: str) -> Mount:

@@ -32,19 +32,25 @@ _PORTS = frozenset((
     '26257', '26379', '27017', '33060'))
 
 
+def has_database_image(container: Mapping[str, Any]) -> bool:
+    """Whether the image of an inspected container has the name of a known database."""
+    config = container['Config']
+    labels = config.get('Labels') or {}
+    return bool(_IMAGES.search(labels.get(LABEL_IMAGE_NAME) or config.get('Image') or ''))
+
+
 def private_ports(container: Mapping[str, Any]) -> list[Dependency]:
     """Those of an inspected container. An invalid label counts as private."""
     labels, host = container['Config'].get('Labels') or {}, container['HostConfig']
     clients = word(labels.get(LABEL_MESH_CLIENTS, ''))
     if clients == ALL or host.get('NetworkMode') == 'host':
         return []
-    image = labels.get(LABEL_IMAGE_NAME) or container['Config'].get('Image') or ''
     found = ((each.get('HostPort') or '', *inner.partition('/')[::2])
              for inner, bindings in (host.get('PortBindings') or {}).items()
              for each in bindings or () if each.get('HostIp') in (None, '', '0.0.0.0', '::'))
     ports = {'%s/%s' % (outer, protocol or 'tcp') for outer, inner, protocol in found
              if outer.isdigit()
-             if clients or _IMAGES.search(image) or _PORTS.intersection((outer, inner))}
+             if clients or has_database_image(container) or _PORTS.intersection((outer, inner))}
     return [Dependency(LIMITED if clients else DATABASE, 'port %s' % each, each)
             for each in sorted(ports)]
 

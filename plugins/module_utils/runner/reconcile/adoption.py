@@ -240,7 +240,7 @@ class DesiredState:
         """Write the desired state of a Workload and its containers, by their present states. Returns False if the next pass must try again.
 
         :param rows: {workload: WorkloadRow}, updated with the new row. :param stopped: names of containers that their user has stopped.
-        :param waiting: names of containers that are down only because they wait for others of their project.
+        :param waiting: names of containers that are down only because they wait for their start.
         :param failed: those of ``stopped`` that have failed. :param started: those that count as up, because they were started.
         :param finished: names of containers that have ended by themselves, and stay down.
         """

@@ -465,8 +465,10 @@ class Reconciler:
             workload, container = there.get(name, (None, None))
             if container is not None and container.id == ident and self._may_start_again(workload, container, rows.get(workload.name, WorkloadRow(''))):
                 continue
+            # "docker compose stop" causes no event for a container that has not started since a reboot.
+            waiting = self._dependents() | {each.name for _workload, each in there.values() if self._stops.is_left_down(each.id)}
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
-                    rows, workload, (name,), self._dependents(), (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
+                    rows, workload, (name,), waiting, (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
                 self._stops.recorded(name)
 
     def _may_start_again(self, workload, container, row):

@@ -486,7 +486,7 @@ def _application(points: Sequence[Point], branch: Branch, history: History,
             is_replaced = following is not None and not is_same_version(following, each)
             shown.append(dict(shown_point(each, history), health=last.health, changes=last.changes,
                               next_version=following.version if following and is_replaced else '',
-                              version_label=labels.of(each),
+                              author=last.author, commit=last.commit, version_label=labels.of(each),
                               may_lack_write=_may_lack_write(each, missed),
                               is_other_branch=each.id not in own))
         following = each if each.id in runs else following

@@ -24,6 +24,7 @@ from ...data.history.points import (
     Point,
     as_deployed,
     deployments,
+    in_order,
     is_same_version,
     order_of,
 )
@@ -160,6 +161,17 @@ def _up_to(name: str, points: Sequence[Point], moment: int, now: int,
     return sorted(found, key=order_of)
 
 
+def _by_commit(points: Sequence[Point], to: str) -> Point | None:
+    """The last deployment of a commit, without changes on top of it if there is such a one."""
+    typed, dash, _dirty = to.strip().lower().partition('-dirty')
+    if len(typed) < 7 or any(each.id.startswith(typed) for each in points):
+        return None
+    found = [each for each in in_order(points) if each.why == VERSION and each.commit
+             if typed[:12] == each.commit[:12][:len(typed)]]
+    exact = [each for each in found if each.commit.endswith('-dirty') == bool(dash)]
+    return (exact or found)[-1] if found else None
+
+
 def _run_of(runs: Sequence[list[Point]], point: Point) -> list[Point]:
     """The deployment of a point, or []."""
     found = [run for run in runs if any(
@@ -172,10 +184,11 @@ def for_rollback(points: Sequence[Point], head: Point, with_data: bool, to: str,
                  zone: tzinfo) -> Choice:
     """The last healthy version before the present one, and its last data if that is wanted.
 
-    :param to: a point, an image or a time that names another version, or ''.
+    :param to: a point, a commit, an image or a time that names another version, or ''.
     :raises HistoryError: there is none.
     """
-    name, named = head.name, _by_id(head.name, points, to)
+    name = head.name
+    named = _by_commit(points, to) or _by_id(name, points, to)
     past = [each for each in branches.past_of(points, head) if each.id != head.id]
     past.append(replace(head, why=VERSION))
     if named is not None and named.id not in {each.id for each in past}:

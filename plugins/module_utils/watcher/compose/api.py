@@ -12,11 +12,13 @@ from ...cluster.host_states import DOWN, LEFT, describe
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.name_conflict import rival_of
+from ...cluster.signatures import Signature, sign
 from ...cluster.spec_store import kept
 from ...cluster.standby_copies import copies_of
 from ...cluster.workload_status import STRAY
 from ...data.ledger import Ledger
 from ...errors import EngineError, EngineUnavailable, FilesError, NotPermitted, StateRefused
+from ...lib.clock import Clock
 from ...model import HostRow, WorkloadRow
 from ...names import check_workload_name
 from ...replicas.controller import Replicas
@@ -39,11 +41,12 @@ _SOURCES = 'sources of '
 class ComposeApi:
     """Finds the host of a project, and sends it the project's files."""
 
-    def __init__(self, files: ProjectFiles, renewed: RenewedFiles, *, host: str,
+    def __init__(self, files: ProjectFiles, renewed: RenewedFiles, *, clock: Clock, host: str,
                  key: bytes,
                  last_pass: LastPass, ledger: Ledger, lookups: Lookups, records: HostFiles,
                  replicas: Replicas, settings: Settings, store: Store,
                  workloads: Workloads) -> None:
+        self._clock = clock
         self._host = host
         self._key = key
         self._last_pass = last_pass
@@ -105,6 +108,11 @@ class ComposeApi:
             **({'replicas': replicas} if replicas else {}),
         }
 
+    def has_replicas(self, name: str) -> bool:
+        """Whether some host has a replica of a project."""
+        found = self._replicas.sets.read(name)
+        return bool(found and self._replicas.for_command(found, True))
+
     @method('compose.is_edited')
     def is_edited(self, name: str) -> bool:
         """Whether an update of a project with replicas would bring this host's files to others."""
@@ -119,7 +127,7 @@ class ComposeApi:
     def _owner(self, row: WorkloadRow, folder: str) -> str:
         if row.owner:
             return str(row.owner)
-        if self._other_folder(row, folder):
+        if self.other_folder(row, folder):
             # It may be the same project in a moved folder, which must not begin without its data.
             return str(self._ledger.holder(row.name) or self._host)
         is_stray = self._last_pass.view.statuses.get(row.name) == STRAY
@@ -129,7 +137,7 @@ class ComposeApi:
     def _is_here(self, name: str) -> bool:
         return any(each.name == name for each in self._workloads.list())
 
-    def _other_folder(self, row: WorkloadRow, folder: str) -> str:
+    def other_folder(self, row: WorkloadRow, folder: str) -> str:
         """The folder of the project in a row if that is another one, so that it may be another
         application, or ''.
         """
@@ -149,7 +157,7 @@ class ComposeApi:
                 '%s, where Docker does not answer' % where,
                 'Run "systemctl status docker" on %s.' % host.host,
             )
-        there = self._other_folder(row, folder)
+        there = self.other_folder(row, folder)
         if there:
             raise StateRefused(
                 '%s has another project named %s, in the folder %s' % (host.host, row.name, there),
@@ -207,6 +215,18 @@ class ComposeApi:
         if here and not check:
             tried(lambda: change_value(self._store, _SOURCES + name, Sources,
                                        lambda found: found.built(self._host, here, there)))
+        return {}
+
+    @method('compose.sign')
+    def sign(self, name: str, command: str, author: str, commit: str, for_s: int) -> dict[str, Any]:
+        """Say that a command deploys an application, for so long from now.
+
+        :param command: its id. :param author, commit: as in Signature.
+        """
+        now = self._clock.wall()
+        author, commit = (''.join(filter(str.isprintable, each))[:100] for each in (author, commit))
+        sign(self._store, check_workload_name(name), command,
+             Signature(author, commit, now, now + for_s * 1000))
         return {}
 
     @method('compose.key')

@@ -267,12 +267,16 @@ class ProjectFiles:
                 raise FilesError('%s has just been changed' % path, 'Try again.')
         self._files.note({path: digest for path, digest in before.items() if digest})
         self._files.unpack(base64.b64decode(archive))
+        self.put_aside(name, remove)
+        return {}
+
+    def put_aside(self, name: str, paths: list[str]) -> None:
+        """Give files of a project hidden names."""
         mounted = [path for each in self._workloads.list() if application_of(each.name) == name
                    for container in each.containers for path in container.mounts]
-        for path in remove:
+        for path in paths:
             self._workloads.files.put_aside(path, mounted, self._new_id())
-        self._files.note({}, remove)
-        return {}
+        self._files.note({}, paths)
 
     # -- both -------------------------------------------------------------------------------------
 

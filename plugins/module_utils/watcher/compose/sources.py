@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import contextlib
+import posixpath
+import re
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
+from functools import lru_cache
 
 from ...from_dict import FromDict
 
 _MOST = 50
+_PART = re.compile(r'\*\*/?|\[[^\]]+\]|\\?.')
 
 
 @dataclass(frozen=True)
@@ -41,17 +44,26 @@ class Sources(FromDict):
 
 def is_ignored(path: str, dockerignore: str) -> bool:
     """Whether a build leaves a file out. :param path: relative to the build's context."""
-    found = False
-    for line in map(str.strip, dockerignore.splitlines()):
-        pattern = [each for each in line.lstrip('!').split('/') if each not in ('', '.')]
-        if pattern and not line.startswith('#') and _matches(path.split('/'), pattern):
-            found = not line.startswith('!')
-    return found
+    return next((not is_exception for is_exception, pattern in _rules(dockerignore)
+                 if pattern.match(path)), False)
 
 
-def _matches(names: Sequence[str], pattern: Sequence[str]) -> bool:
-    if not pattern:
-        return True
-    if pattern[0] == '**':
-        return any(_matches(names[start:], pattern[1:]) for start in range(len(names)))
-    return bool(names) and fnmatchcase(names[0], pattern[0]) and _matches(names[1:], pattern[1:])
+@lru_cache(maxsize=64)
+def _rules(dockerignore: str) -> list[tuple[bool, re.Pattern[str]]]:
+    """Last first, as moby/patternmatcher reads them. A pattern also matches all below it."""
+    found = []
+    for line in dockerignore.removeprefix('\ufeff').splitlines():
+        if not line.startswith('#') and (text := line.strip().removeprefix('!').strip()):
+            parts = _PART.findall(posixpath.normpath(text).lstrip('/'))
+            ends = {0: '.*', len(parts) - 1: '.*'}
+            pattern = ''.join(ends.get(number, '(.*/)?') if each == '**' else _regex(each)
+                              for number, each in enumerate(parts))
+            # Docker refuses such a file.
+            with contextlib.suppress(re.error):
+                found.append((line.strip().startswith('!'), re.compile(pattern + '(/|$)')))
+    return found[::-1]
+
+
+def _regex(part: str) -> str:
+    return {'**/': '(.*/)?', '*': '[^/]*', '?': '[^/]'}.get(part) or (
+        part if part.startswith('[') and part[1:] else re.escape(part[-1]))

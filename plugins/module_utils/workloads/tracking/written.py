@@ -88,6 +88,14 @@ class Written:
         with self._lock:
             self._record(dict.fromkeys(paths, _BY_CONTAINER))
 
+    def forget(self, path: str) -> None:
+        """The data in a path is deleted for good."""
+        with self._lock:
+            self._collect()
+            self._known = {each: at for each, at in self._load().items() if each != path}
+            self._is_saved = False
+            self._record({})
+
     def by_containers(self) -> list[str]:
         """The paths to which containers have written at any time."""
         with self._lock:

@@ -283,7 +283,7 @@ def test_no_copy_arrives_while_files_are_renamed(fleet):
     refused = []
     for host in backups(fleet):
         def move_content(*folders, host=host, _real=host.host_files.move_content):
-            with pytest.MonkeyPatch.context() as patched, pytest.raises(MoveRefused, match="is using its copy"):
+            with pytest.MonkeyPatch.context() as patched, pytest.raises(MoveRefused, match="used by a failover"):
                 patched.setattr(host.watcher.received._store, "read", lambda _kind, _name: replace(fleet.row("db"), move=""), raising=False)
                 host.watcher.received.arriving_path("h1", fleet.row("db").instance, 0)
             refused.append(host)

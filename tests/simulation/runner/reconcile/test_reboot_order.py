@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from simulator.fake_guard import exit_process
-from simulator.fixtures.exclusive import cut_off, power_on, reconnect
+from simulator.fixtures.exclusive import cut_off, power_off, power_on, reconnect
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fixtures.project import fleet_with_project, states
 
@@ -68,6 +68,27 @@ def test_a_person_can_stop_the_database_while_the_others_wait(fleet):
     assert running(fleet) == set()
     fleet["h1"].engine.start("shop-db-1")
     fleet.run(90)
+    assert running(fleet) == {"db", "api", "web"}
+
+
+@pytest.mark.parametrize("exclusive", ["true", "false"], ids=["exclusive", "plain"])
+def test_a_stop_after_a_power_failure_counts_for_services_that_have_not_started_yet(exclusive):
+    """Docker starts only web, by its policy. So "docker compose stop" causes no event for the others."""
+    fleet = fleet_with_project(labels={"db": {"ringfleet.exclusive": exclusive}})
+    host = fleet["h1"]
+    fleet.run(30)
+    for name in states(host):
+        host.engine.set_restart(name, {"Name": "always" if name == "shop-web-1" else "no", "MaximumRetryCount": 0})
+    power_off(host)
+    fleet.run(5)
+    power_on(host)
+    assert running(fleet) == {"web"}
+    for name in states(host):
+        host.engine.stop(name, 1)
+    fleet.run(120)
+    assert (running(fleet), fleet.row("shop").desired_state) == (set(), "stopped")
+    host.engine.start("shop-web-1")
+    fleet.run(120)
     assert running(fleet) == {"db", "api", "web"}
 
 

@@ -89,8 +89,8 @@ def test_the_dry_run_says_what_stops(status, output, expected):
 
 
 @pytest.mark.parametrize("service, declared, obstacle", [
-    ({"volumes": [{"type": "bind", "target": "/uploads"}]}, [], "it can write to /uploads"),
-    ({}, ["/var/www/"], "it can write to /var/www"),
+    ({"volumes": [{"type": "volume", "target": "/uploads"}]}, [], "it can write to /uploads, a volume without a name"),
+    ({}, ["/var/www/"], "it can write to /var/www, a volume without a name"),
     ({"volumes": [{"type": "volume", "target": "/var/www", "read_only": True}], "tmpfs": ["/tmp:size=1m"]}, ["/var/www/", "/tmp"], ""),
     ({"volumes_from": ["db"]}, [], "it has the key volumes_from"),
     ({"network_mode": "host"}, [], "it has the key network_mode"),
@@ -98,6 +98,11 @@ def test_the_dry_run_says_what_stops(status, output, expected):
     ({"labels": {"ringfleet.standby": "1m"}}, [], "")])
 def test_what_must_not_run_twice(service, declared, obstacle):
     assert twins.obstacle(shop(web=service), "web", declared) == obstacle
+
+
+def test_the_watcher_learns_what_a_service_mounts():
+    volumes = [{"type": "bind", "source": "/srv/a$$b"}, {"type": "volume", "source": "static", "read_only": True}, {"type": "volume"}, {"type": "tmpfs"}]
+    assert twins.mounts_of(shop(web={"volumes": volumes}), "web") == {"/srv/a$b": True, "shop_static": False}
 
 
 def test_nothing_leads_a_client_to_a_twin():

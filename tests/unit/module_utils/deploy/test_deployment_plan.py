@@ -19,14 +19,41 @@ def test_a_migration_runs_before_the_twin():
     assert (found.twins, found.prerequisites, list(found.stopping), refused) == (["web"], ["migrate"], ["web"], {})
 
 
-@pytest.mark.parametrize("services, web, why", [
-    ({}, Running(writes_to="/uploads"), (Obstacle.WRITES, "/uploads")),
-    ({"web": WEB._replace(obstacle="cause")}, SERVER, (Obstacle.NEW_VERSION, "cause")),
-    ({"db": Service(changes=True)}, SERVER, (Obstacle.DEPENDENCY_STOPS, "db")),
-    ({"last": Service(depends_on={"web": COMPLETED})}, SERVER, (Obstacle.IS_JOB, ""))])
-def test_why_a_service_stops_first(services, web, why):
+UPLOADS = Running(writes_to="/uploads", mounts={"/srv/uploads": True})
+SHARING, COLLECTING = WEB._replace(share_volumes="true"), SHOP["migrate"]._replace(mounts={"/srv/uploads/static": True})
+
+
+@pytest.mark.parametrize("services, web, why, first", [
+    ({}, UPLOADS, (Obstacle.WRITES, "/uploads"), ["migrate"]),
+    ({"web": WEB._replace(mounts={"new": True})}, SERVER, (Obstacle.WRITES, "new"), ["migrate"]),
+    ({"web": SHARING}, Running(writes_to="/data", database="/data"), (Obstacle.HAS_DATABASE, "/data"), ["migrate"]),
+    ({"web": WEB._replace(obstacle="cause")}, SERVER, (Obstacle.NEW_VERSION, "cause"), ["migrate"]),
+    ({"last": Service(depends_on={"web": COMPLETED})}, SERVER, (Obstacle.IS_JOB, ""), ["migrate"]),
+    ({"db": Service(changes=True)}, SERVER, (Obstacle.DEPENDENCY_STOPS, "db"), []),
+    ({"migrate": COLLECTING}, UPLOADS, (Obstacle.WRITES, "/uploads"), []),
+    ({"migrate": COLLECTING}, Running(mounts={"/srv/uploads": False}), (Obstacle.JOB_WAITS, "migrate"), []),
+    ({"migrate": COLLECTING, "web": SHARING}, Running(database="/data", mounts={"/srv": True}), (Obstacle.HAS_DATABASE, "/data"), []),
+    ({"migrate": SHOP["migrate"]._replace(obstacle="cause")}, SERVER, (Obstacle.JOB_WAITS, "migrate"), [])])
+def test_why_a_service_stops_first_and_whether_its_migration_runs_before(services, web, why, first):
     found, refused = plan({**SHOP, **services}, {"db": SERVER, "web": web}, False)
-    assert (found.twins, found.prerequisites, refused) == ([], [], {"web": why})
+    assert (found.twins, found.prerequisites, found.migrated, refused) == ([], first, ["web"] * len(first), {"web": why})
+
+
+def test_the_label_lets_a_twin_and_a_migration_share_the_volumes():
+    found, refused = plan({**SHOP, "web": SHARING, "migrate": COLLECTING}, {"db": SERVER, "web": UPLOADS}, False)
+    assert (found.twins, found.prerequisites, refused) == (["web"], ["migrate"], {})
+
+
+@pytest.mark.parametrize("needs", ["migrate", "postgres"])
+def test_a_renamed_database_does_not_start_beside_the_former_one(needs):
+    services = {"postgres": Service(True, True, mounts={"shop_db": True}), "migrate": Service(True, True, {"postgres": ""}),
+                "web": WEB._replace(depends_on={needs: COMPLETED if needs == "migrate" else ""})}
+    found, _refused = plan(services, {"db": Running(mounts={"shop_db": True}), "web": SERVER}, False)
+    assert (found.twins, found.prerequisites) == ([], [])
+
+
+def test_nothing_of_an_exclusive_application_runs_first():
+    assert plan(SHOP, {"db": SERVER, "web": SERVER}, True)[0].prerequisites == []
 
 
 @pytest.mark.parametrize("services, absent, waiting", [

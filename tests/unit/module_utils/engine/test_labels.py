@@ -34,7 +34,7 @@ def test_a_label_without_a_similar_name_is_reported_with_all_names():
 
 
 def test_known_and_foreign_labels_are_not_reported():
-    labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_IMAGE_NAME, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
+    labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_FILES, names.LABEL_MOVE, names.LABEL_IMAGE_NAME, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
     labels.update({names.LABEL_VOLUMES: 'empty', names.LABEL_DOCKER: 'any', names.LABEL_STANDBY_MAX_AGE: '1h'})
     assert reported({**labels, names.LABEL_IGNORE: 'Firewall, "address"', names.LABEL_HISTORY: 'off'}) == {}
 
@@ -45,7 +45,8 @@ def test_an_unknown_word_in_the_label_ignore_is_reported():
 
 def test_every_label_that_ringfleet_defines_is_known():
     defined = {value for name, value in vars(names).items() if name.startswith('LABEL_') and value.startswith('ringfleet.')}
-    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER, names.LABEL_IMAGE_NAME, names.LABEL_HOST_NAME, names.LABEL_TWIN_FOR}
+    assert defined == {*names.USER_LABELS, names.LABEL_MOVE, names.LABEL_HELPER, names.LABEL_IMAGE_NAME, names.LABEL_HOST_NAME, names.LABEL_TWIN_FOR,
+                       names.LABEL_FILES}
 
 
 def test_another_problem_of_the_container_is_still_reported():

@@ -60,7 +60,8 @@ function charts(load, now) {
 }
 
 const versionTone = point => point.why === 'removal' || point.is_other_branch ? 'idle' : ['', 'healthy'].includes(point.health) ? 'busy' : 'warn';
-const occasion = point => [OCCASIONS[point.why] || point.why, point.health, point.is_other_branch && 'another branch'].filter(Boolean).join(', ');
+const occasion = point => [OCCASIONS[point.why] || point.why, point.author && `by ${point.author}`, point.commit && `commit ${point.commit}`,
+  point.health, point.is_other_branch && 'another branch'].filter(Boolean).join(', ');
 
 // From the oldest point to now. The scale is logarithmic, because most points are young.
 function timeline(points, now) {

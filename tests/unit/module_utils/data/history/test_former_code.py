@@ -207,3 +207,12 @@ def test_what_a_container_mounts_writable_stays(project, source):
     project.write({"index.php": "2", "storage/rows": "new"})
     project.roll_back()
     assert [(project.app / name).read_text() for name in ("index.php", "storage/rows")] == ["1", "new"]
+
+
+def test_a_change_is_seen_whose_time_is_a_tick_too_early(project):
+    """The clock of file times is coarse."""
+    changed_ms = max(each.lstat().st_ctime_ns for each in project.app.rglob("*")) // 10**6
+    project.code._clock = Mock(wall=lambda: changed_ms + 8)
+    project.deploy()
+    project.code.digest_in = lambda *_arguments: {"content": "other"}
+    assert project.code.changed(project.spec.request) == [str(project.app)]

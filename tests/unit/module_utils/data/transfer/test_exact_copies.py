@@ -112,7 +112,9 @@ def test_the_copy_is_on_the_disk_of_the_target_before_the_source_goes_on(
     assert calls[-2:] == ["rsync", "sync"]
 
 
-def test_a_target_that_has_restarted_does_not_confirm_a_copy(transfer: SshTransfer) -> None:
+def test_a_target_that_has_restarted_does_not_confirm_a_copy(transfer: SshTransfer, source: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(data_server.DataServer, "_finish", lambda *_arguments: None)
+    transfer.copy(TARGET, MOVE, 0, str(source), syncs_later=True)
     with pytest.raises(EngineError, match="has restarted during the copy"):
         transfer.sync(TARGET, MOVE)
 
@@ -241,7 +243,7 @@ LAST_CHANGES = {
 }
 
 
-@pytest.mark.parametrize("change", LAST_CHANGES)
+@pytest.mark.parametrize("change", [*LAST_CHANGES, "file lost on the target"])
 def test_the_last_copy_of_many_files_is_exact_and_reads_all_attributes_only_if_it_must(
     transfer: SshTransfer, source: Path, monkeypatch: pytest.MonkeyPatch, change: str
 ) -> None:
@@ -254,13 +256,13 @@ def test_the_last_copy_of_many_files_is_exact_and_reads_all_attributes_only_if_i
     since_ns = time.time_ns()
     # The clock of file times is coarse.
     time.sleep(0.02)
-    LAST_CHANGES[change](source)
+    LAST_CHANGES.get(change, lambda folder: (folder.parent / "target/mail/new/1").unlink())(source)
     commands, run = [], transfer._rsync
     monkeypatch.setattr(transfer, "_rsync", lambda *args: commands.append(args[1]) or run(*args))
     transfer.copy(TARGET, MOVE, 0, str(source), since_ns, is_last=True)
     assert everything(source.parent / "target") == everything(source)
     is_slow = any("--delete" in each and "--no-xattrs" not in each for each in commands)
-    assert is_slow == (change == "folder renamed")
+    assert is_slow == (change == "file lost on the target")
 
 
 # {what happens besides a write to "rows": (its function, whether the folders must be compared)}
@@ -334,3 +336,27 @@ def test_a_pause_copies_files_whose_names_look_like_comments(transfer, tmp_path,
     os.utime(file, ns=(later_ns, later_ns))
     transfer.copy(TARGET, MOVE, 0, str(source), since_ns=later_ns, is_paused=True)
     assert (tmp_path / "target" / name).read_text() == "new"
+
+
+@pytest.mark.parametrize("swapped", ["app/data", "app"])
+def test_the_folder_above_the_data_is_replaced_by_one_with_the_same_sizes_and_times(transfer, tmp_path, swapped):
+    source, current = tmp_path / "srv/app/data", tmp_path / "srv" / swapped
+    for number, folder in enumerate((source, current.with_name("next") / source.relative_to(current))):
+        folder.mkdir(parents=True)
+        (folder / "VERSION").write_text(f"1.0.{number}")
+        os.utime(folder / "VERSION", (0, 1700000000))
+    time.sleep(0.05)
+    since_ns = time.time_ns()
+    transfer.copy(TARGET, MOVE, 0, str(source))
+    current.rename(current.with_name("old"))
+    current.with_name("next").rename(current)
+    transfer.copy(TARGET, MOVE, 0, str(source), since_ns)
+    assert (tmp_path / "target/VERSION").read_text() == "1.0.1"
+
+
+@pytest.mark.parametrize("since_ns", [0, 1])
+def test_a_folder_may_vanish_during_the_search(transfer, source, tmp_path, replace_find, since_ns):
+    replace_find(f'/usr/bin/find "$@"; /usr/bin/find {source}/gone')
+    transfer.copy(TARGET, MOVE, 0, str(source), since_ns)
+    assert everything(tmp_path / "target") == everything(source)
+    assert changes.has_changes(str(source), time.time_ns() + 10**9)

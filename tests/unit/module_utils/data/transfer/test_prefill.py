@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import os
 import shutil
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError
+from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer import local_copies
 from ansible_collections.ringfleet.core.plugins.module_utils.data.transfer.ssh import SshTransfer
 from lab.disks import mounted_xfs
 
@@ -84,3 +86,18 @@ def test_excluded_files_are_left_out(transfer: SshTransfer, copy: Path, volume: 
     (copy / "Dockerfile").touch()
     transfer.copy_back(str(copy), str(volume), ("Dockerfile",))
     assert [each.name for each in volume.iterdir()] == ["base"]
+
+
+def test_a_copy_stands_still_while_the_disk_catches_up(xfs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def slow_disk(_path: str) -> None:
+        time.sleep(0.1)
+        before = (xfs / "rows").stat().st_size
+        time.sleep(0.2)
+        sizes.append((before, (xfs / "rows").stat().st_size))
+
+    sizes: list[tuple[int, int]] = []
+    monkeypatch.setattr(local_copies, "sync_disk_of", slow_disk)
+    writer = f"for n in $(seq 40); do head -c 4M /dev/zero; sleep 0.02; done > {xfs}/rows; echo full >&2; exit 3"
+    assert local_copies.LocalCopies().run(["sh", "-c", writer], str(xfs)) == (3, "full")
+    assert sizes and all(before == after for before, after in sizes)
+    assert sizes[0][0] < (xfs / "rows").stat().st_size == 160 << 20

@@ -76,7 +76,7 @@ IPV4, IPV6 = ("10.213.97.1", "10.213.97.2"), ("fd97::1", "fd97::2")
 
 
 @pytest.fixture(params=[IPV4, pytest.param(IPV6, marks=pytest.mark.extended)], ids=["IPv4", "IPv6"])
-def pair(request: pytest.FixtureRequest) -> Iterator[Pair]:
+def pair(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Pair]:
     """Two hosts whose tunnel is not encrypted yet."""
     install_missing({"nft": "nftables", "conntrack": "conntrack", "wg": "wireguard-tools", "wireguard-go": "wireguard-go"})
     addresses = dict(zip(("h1", "h2"), request.param, strict=True))
@@ -88,10 +88,13 @@ def pair(request: pytest.FixtureRequest) -> Iterator[Pair]:
         for host, each in made.encryptions.items():
             network.on(host, "sysctl", "-q", "net.ipv4.conf.all.rp_filter=1")
             command = ["ip", "netns", "exec", network.prefix + host, "wireguard-go", "-f", each.device]
-            program = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            with (log := tmp_path / host).open("wb") as output:
+                program = subprocess.Popen(command, stdout=output, stderr=output, env={**os.environ, "LOG_LEVEL": "verbose"})
             request.addfinalizer(program.wait)
             request.addfinalizer(program.terminate)
-            while each.device not in network.on(host, "wg", "show", "interfaces"):
+            # wg deletes a socket that does not listen yet, and the program ends then.
+            while "UAPI listener started" not in log.read_text():
+                assert program.poll() is None, log.read_text()
                 time.sleep(0.05)
             made.connect(host, {})
         yield made

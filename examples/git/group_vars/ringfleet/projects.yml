@@ -1,0 +1,5 @@
+---
+ringfleet_projects:
+  shop:
+    src: apps/shop
+    env: "{{ vault_shop }}"
