@@ -33,7 +33,7 @@ bootstrap: ## create .cache/venv, install missing system packages and vendored c
 
 test: ## run the tests for every change and print a summary (PARTS="a b": only these; KEEP=1: leave the lab running)
 	@PYTHONPATH= $(ROOT)/tests/gates/bootstrap.sh $(if $(PARTS),,lab)
-	@$(PY) -m gates $(PARTS)
+	@$(PY) -m gates $(PARTS) $(if $(IN_CI),--in-ci)
 
 test-changed: bootstrap ## run the slow parts that the changes since the last release touch
 	@$(PY) -m gates --changed $(if $(SPENT),--spent $(SPENT))

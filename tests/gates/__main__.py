@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``python -m gates [--fast | --changed | --share N | --all | --list | PART ...]``: run tests and print a summary. Without arguments, those of make test."""
+"""``python -m gates [OPTION | PART ...]``: run tests and print a summary. Without arguments, those of make test."""
 
 from __future__ import annotations
 
@@ -39,13 +39,15 @@ def for_changes(spent: float | None) -> tuple[list[Plan], list[str]]:
     """
     changed, slow = changes.since_last_release(ROOT), choice.slow_parts(parts.SHARES)
     failed = failures.names() | changed.retest
-    ordered = choice.in_order(slow, changed.lines, failed, changed.releases)
-    due = [part for part in ordered if part.name in failed or choice.covered(part) & changed.lines.keys()]
+    shares = (parts.LATER_IN_CI, *parts.SHARES)
+    owed = [part for part in parts.LATER_IN_CI.parts if spent is not None or part.name in failed]
+    ordered = sorted([*owed, *choice.in_order(slow, changed.lines, failed, changed.releases)], key=lambda part: part.name not in failed)
+    due = [part for part in ordered if part in owed or part.name in failed or choice.covered(part) & changed.lines.keys()]
     print(f"changed since {changed.since}, or failed before: {' '.join(part.name for part in due) or 'no slow part'}")
     if spent is None:
-        plans = choice.plans_for(due, parts.SHARES)
+        plans = choice.plans_for(due, shares)
     else:
-        plans = choice.fitting(ordered, parts.SHARES, (CI_MINUTES - spent) / max(1, spent / parts.TEST_MINUTES))
+        plans = choice.fitting(ordered, shares, (CI_MINUTES - spent) / max(1, spent / parts.TEST_MINUTES))
     chosen = [part for plan in plans for part in plan.parts if part.covers]
     print(f"chosen: {' '.join(part.name for part in chosen) or 'none'}", flush=True)
     return plans, [part.name for part in due if part not in chosen]
@@ -53,7 +55,7 @@ def for_changes(spent: float | None) -> tuple[list[Plan], list[str]]:
 
 def of_parts(names: Sequence[str]) -> Plan:
     """A plan with these parts, each in the stage that it has in its own plan."""
-    stages = {stage: tuple({part.name: part for plan in parts.PLANS for part in getattr(plan, stage) if part.name in names}.values())
+    stages = {stage: tuple({part.name: part for plan in (*parts.PLANS, *parts.IN_CI) for part in getattr(plan, stage) if part.name in names}.values())
               for stage in ("early", "background", "setup")}
     # The hosts come first, whichever plan has them.
     stages["setup"] = tuple(sorted(stages["setup"], key=lambda part: part.name not in _LABS))
@@ -63,10 +65,11 @@ def of_parts(names: Sequence[str]) -> Plan:
 
 
 def _options() -> argparse.Namespace:
-    names = list(dict.fromkeys(part.name for plan in parts.PLANS for part in plan.parts))
+    names = list(dict.fromkeys(part.name for plan in (*parts.PLANS, *parts.IN_CI) for part in plan.parts))
     parser = argparse.ArgumentParser(prog="gates", description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"one of: {' '.join(names)}")
     parser.add_argument("--fast", action="store_true", help="run the parts of make fast")
+    parser.add_argument("--in-ci", action="store_true", help="run make test without the parts that --spent takes up")
     parser.add_argument("--changed", action="store_true", help="run the slow parts that the changes since the last release touch")
     parser.add_argument("--spent", type=float, metavar="MINUTES", help="with --changed: fill the time that CI has left after so many minutes")
     parser.add_argument("--share", type=int, choices=range(1, len(parts.SHARES) + 1), metavar="N", help=f"run share 1 to {len(parts.SHARES)}")
@@ -85,6 +88,8 @@ def _options() -> argparse.Namespace:
 def _named(options: argparse.Namespace) -> Sequence[Plan]:
     if options.all:
         return [parts.TEST, *parts.SHARES, *[parts.WITH_REGISTRY] * lab.has_registry()]
+    if options.in_ci:
+        return [parts.FIRST_IN_CI]
     if options.share:
         return [parts.SHARES[options.share - 1]]
     return [of_parts(options.parts) if options.parts else parts.FAST if options.fast else parts.TEST]
@@ -108,7 +113,7 @@ def main() -> int:
     if others:
         print(f"not in this run: {', '.join(others)} (see make parts)")
     if left_out:
-        print(f"due, but left out for lack of time: {' '.join(left_out)} (make test-changed runs them too)")
+        print(f"due, but left out for lack of time: {' '.join(left_out)} (make test and make test-changed run them too)")
     outcomes = [outcome for run in runs for outcome, _seconds in run.done.values()]
     for name in sorted(failures.names().intersection(left_out)):
         outcomes.append(Outcome(0, 1, names=(f"{name}, which has failed before and was left out",)))

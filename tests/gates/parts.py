@@ -72,6 +72,9 @@ _FLEET = Part("fleet", "bare hosts join and pass their drill", lab.join, minutes
 _JOIN = _scenario("join", "bare hosts join after a failure; joining again changes nothing", 6, "host_state ringadmin",
                   "roles/member roles/fleet playbooks plugins/action plugins/filter plugins/lookup plugins/plugin_utils", ("converge", "idempotence"))
 
+_SIMULATOR = _without_lab("simulator", "simulated fleets; contract tests on the fakes", *_SIMULATED)
+_THIRDS = tuple(_without_lab(f"simulator-{number}", "a third of the simulator's tests", *_SIMULATED, options=_slice(number, 3)) for number in (1, 2, 3))
+
 FAST = Plan("make fast", early=(*_QUICK, _UNITS, _without_lab("sample", "a fifth of the simulator's tests", *_SIMULATED, options=_slice(1, 5))))
 TEST = Plan(
     "make test",
@@ -79,7 +82,7 @@ TEST = Plan(
     # The longest first. The fleets of the playbooks run on real time, so they come when the lab has ended.
     background=(
         Part("sanity", "ansible-test sanity", sanity.run),
-        _without_lab("simulator", "simulated fleets; contract tests on the fakes", *_SIMULATED),
+        _SIMULATOR,
         Part("lint", "yamllint, ansible-lint (production)", lint.ansible),
         _UNITS,
         _without_lab("playbooks", "roles and playbooks on simulated fleets", *_ANSIBLE),
@@ -92,7 +95,10 @@ TEST = Plan(
         _on_lab("contract", "contract tests on real Cassandra and Docker", "tests/contract", marker="lab"),
     ),
 )
-# The minutes of the parts are those of a machine on which make test takes so long.
+# On slow cores, make test takes longer than CI allows. So CI begins with a third of the simulator, and the rest leads the slow parts.
+FIRST_IN_CI = replace(TEST, name="make test IN_CI=1", background=tuple(_THIRDS[0] if part is _SIMULATOR else part for part in TEST.background))
+LATER_IN_CI = Plan("the rest of make test", background=tuple(_slow(part, 8, "", "tests/simulation") for part in _THIRDS[1:]))
+# The minutes of the parts are those of a machine on which FIRST_IN_CI takes so long.
 TEST_MINUTES = 30
 # No slow part covers these, because make test checks all that there is to check, or because they are tools for developers.
 WITHOUT_SLOW_PART = (".", ".ci", ".config", "changelogs", "meta", "tests", "tests/gates", "tests/integration/story", "tests/page",
@@ -183,3 +189,4 @@ WITH_REGISTRY = Plan("with a registry", setup=(_LAB, _FLEET), on_lab=(
     _on_lab("originals", "nginx-proxy and Nginx Proxy Manager from Docker Hub", "tests/integration", marker="registry"),
 ))
 PLANS = (TEST, *SHARES, WITH_REGISTRY)
+IN_CI = (FIRST_IN_CI, LATER_IN_CI)

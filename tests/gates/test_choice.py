@@ -23,7 +23,7 @@ class Project:
         setup = (self.part("hosts", 2),)
         shares = (Plan("share 1", setup=setup, on_lab=(self.part("a", 20, "roles/a"), self.part("b", 20, "roles/b"))),
                   Plan("share 2", setup=setup, on_lab=(self.part("c", 20, "roles/c"),)))
-        for module, name, value in ((parts, "SHARES", shares), (parts, "PLANS", shares), (runner, "ROOT", root),
+        for module, name, value in ((parts, "SHARES", shares), (parts, "PLANS", shares), (parts, "LATER_IN_CI", Plan("rest")), (runner, "ROOT", root),
                                     (runner, "LOGS", root.parent), (running, "LOGS", root.parent)):
             monkeypatch.setattr(module, name, value)
         root.mkdir()
@@ -78,6 +78,16 @@ def test_what_does_not_fit_is_named_and_a_slow_machine_runs_less(project):
         project.commit(f"roles/{name}/file", "line\n" * lines)
     assert "left out for lack of time: b (" in project.ci()[1] and project.ran == ["hosts", "c", "hosts", "a"]
     assert "left out for lack of time: a b (" in project.ci(40)[1] and project.ran == ["hosts", "c"]
+
+
+def test_the_rest_of_make_test_gives_way_only_to_a_failed_part_and_is_named_if_it_does_not_fit(project):
+    project.monkeypatch.setattr(parts, "LATER_IN_CI", Plan("rest", background=(project.part("rest", 20, "tests/rest"),)))
+    project.commit("roles/c/file", "new\n")
+    assert project.ci()[0] == 0 and project.ran == ["rest", "hosts", "c"]
+    assert "left out for lack of time: rest c (" in project.ci(70)[1] and project.ran == []
+    assert project.gates("--changed")[0] == 0 and project.ran == ["hosts", "c"]
+    project.commit("roles/c/file", "newer\n", "Fix it\n\nRetest: b")
+    assert project.ci(40)[0] == 0 and project.ran == ["hosts", "b"]
 
 
 def test_untouched_parts_take_turns(project):

@@ -58,6 +58,13 @@ def test_the_shares_run_every_slice_of_the_variants():
     assert sorted(options) == [f"--slice={number}/{parts.SLICES}" for number in range(1, parts.SLICES + 1)]
 
 
+def test_the_two_stages_of_ci_have_all_of_make_test():
+    in_ci = {part for plan in parts.IN_CI for part in plan.parts}
+    (whole,), thirds = set(parts.TEST.parts) - in_ci, in_ci - set(parts.TEST.parts)
+    assert sorted((part.run.paths, part.run.marker, part.run.options[-1]) for part in thirds) == [
+        (whole.run.paths, whole.run.marker, f"--slice={number}/3") for number in (1, 2, 3)]
+
+
 def test_each_test_is_in_exactly_one_slice():
     first, second = (collected("-p", "gates.slices", f"--slice={number}/2", "tests/gates/test_counting.py") for number in (1, 2))
     assert first and second
