@@ -17,6 +17,8 @@ OVERRIDE_FILES = ('compose.override.yml', 'compose.override.yaml', 'docker-compo
 # Docker Compose: the container's project, its service, and the services on which that depends.
 LABEL_PROJECT = 'com.docker.compose.project'
 LABEL_SERVICE = 'com.docker.compose.service'
+LABEL_WORKING_DIR = 'com.docker.compose.project.working_dir'
+LABEL_CONFIG_FILES = 'com.docker.compose.project.config_files'
 LABEL_DEPENDS_ON = 'com.docker.compose.depends_on'
 # Docker Compose: the id of the image. "docker compose up" recreates a container whose image has another id.
 LABEL_IMAGE = 'com.docker.compose.image'

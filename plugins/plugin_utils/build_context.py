@@ -13,6 +13,7 @@ import json
 import os
 import shutil
 from collections.abc import Collection, Iterator, Mapping
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -83,12 +84,16 @@ class Contexts:
             copy.chmod(mode_of(whole))
 
     def _with_bases(self, names: Collection[str]) -> set[str]:
+        return {*names, *reachable(self._bases, names)}
+
+    @cached_property
+    def _bases(self) -> dict[str, list[str]]:
+        """{service: the services whose images its build may use}."""
         texts = {name: json.dumps(each['build']) + self._read(self._dockerfile(each['build']))
                  for name, each in self._services.items()}
-        bases = {name: [other for other, each in self._services.items()
-                        if each['image'].removesuffix(':latest') in text or (
-                            '"service:%s"' % other in text)] for name, text in texts.items()}
-        return {*names, *reachable(bases, names)}
+        return {name: [other for other, each in self._services.items()
+                       if each['image'].removesuffix(':latest') in text or (
+                           '"service:%s"' % other in text)] for name, text in texts.items()}
 
     def _dockerfile(self, build: Build) -> str:
         path = os.path.join(build['context'], build.get('dockerfile', 'Dockerfile'))

@@ -55,10 +55,6 @@ class Repository:
         assert bool(process.returncode) == fails, output[-6000:]
         return output
 
-    @property
-    def commit(self):
-        return self.git("rev-parse", "HEAD")
-
 
 def remove(fleet, name):
     """Destroy a project."""

@@ -16,7 +16,7 @@ from typing import Any, Protocol
 
 from ..engine.interface import Summary
 from ..model import WorkloadRow
-from ..names import LABEL_PROJECT, UP
+from ..names import LABEL_PROJECT, LABEL_WORKING_DIR, UP
 from ..workloads.data import VOLUME, Data, data_in
 from ..workloads.file_versions import is_below
 from ..workloads.mounts import mount_sources, working_dirs
@@ -24,8 +24,6 @@ from ..workloads.pinned import is_pinned
 from ..workloads.workload import Workload
 from .scheduler.placement_labels import replaces
 from .spec_store import kept_if_any
-
-_FOLDER = 'com.docker.compose.project.working_dir'
 
 
 class Deployed(Protocol):
@@ -78,7 +76,7 @@ def rival_of(store: Any, key: bytes, row: Any) -> Rival:
     # In a folder that it does not mount from, Compose would create empty ones.
     used = [each for each in folders
             if any(is_below(path, (each,)) for path in mount_sources(spec.configs))]
-    return Rival(str(spec.labels.get(_FOLDER, '')), data, is_pinned(spec.request),
+    return Rival(str(spec.labels.get(LABEL_WORKING_DIR, '')), data, is_pinned(spec.request),
                  tuple(used or folders))
 
 
@@ -88,7 +86,7 @@ def is_same_project(labels: Mapping[str, str], rival: Rival) -> bool | None:
     """
     if LABEL_PROJECT not in labels:
         return True
-    here = labels.get(_FOLDER, '')
+    here = labels.get(LABEL_WORKING_DIR, '')
     return here == rival.folder if here and rival.folder else None
 
 
@@ -154,7 +152,7 @@ def advice(here: Deployed, workload: Workload, row: Any, rival: Rival, own_data:
             '%s has another project named %s: its Compose file is in %s, that of this one in %s. '
             'Both run on, but this one is not managed. Give it another name, with "name:" in its '
             'Compose file'
-            % (row.owner, here.name, rival.folder, labels[_FOLDER])
+            % (row.owner, here.name, rival.folder, labels[LABEL_WORKING_DIR])
         )
     problem = 'Application %s here is a duplicate: %s owns the one of this name' % (
         here.name,

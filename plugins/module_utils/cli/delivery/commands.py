@@ -10,7 +10,7 @@ import os
 from collections.abc import Collection, Iterator
 
 from ...errors import EngineError, StateRefused
-from ...names import LABEL_HELPER, LABEL_PROJECT
+from ...names import LABEL_HELPER, LABEL_PROJECT, LABEL_WORKING_DIR
 from ...rpc.client import Client
 from ..compose import kept_in_place
 from ..compose_project import Project
@@ -19,7 +19,6 @@ from .containers import Container, containers_of, service_of
 from .programs import Programs
 from .request import PRESENT, PROGRAM, Request
 
-_FOLDER = 'com.docker.compose.project.working_dir'
 _LINES = 60
 
 
@@ -35,12 +34,12 @@ class Commands:
         """Those of the project. Refuses another project with its name or its folder."""
         request = self._request
         found = containers_of(self._programs, request.name)
-        folders = {each['Config']['Labels'].get(_FOLDER, '') for each in found}
+        folders = {each['Config']['Labels'].get(LABEL_WORKING_DIR, '') for each in found}
         if found and request.folder not in folders:
             raise other_folder(request.name, min(folders))
         # Twins have a project of their own.
         others = set(self._programs.docker(
-            'ps', '--all', '--filter=label=%s=%s' % (_FOLDER, request.folder),
+            'ps', '--all', '--filter=label=%s=%s' % (LABEL_WORKING_DIR, request.folder),
             '--format={{if not (.Label "%s")}}{{.Label "%s"}}{{end}}' % (
                 LABEL_HELPER, LABEL_PROJECT)).split()) - {request.name}
         if others and request.state == PRESENT:

@@ -15,6 +15,7 @@ from typing import IO, Any
 
 from ...errors import ConfigError, EngineError, StateRefused
 from ...lib.texts import listed
+from ...names import LABEL_CONFIG_FILES
 from ...rpc.client import Client
 from ...rpc.delivery import OVERRIDE, Manifest, Record
 from ...rpc.deployment import COMPLETED
@@ -35,7 +36,6 @@ from .selection import Selection, select
 from .stage import Stage, variables_of
 
 _PULLED_ONCE = ('', 'build', 'if_not_present', 'missing', 'never')
-_FILES = 'com.docker.compose.project.config_files'
 
 
 class Delivery:
@@ -165,7 +165,7 @@ class Delivery:
         unbuilt = {name for name in config['services']
                    if not wanted.images.get(image_of(self._stage.config, name), '??')[1]}
         named = {os.path.relpath(path, request.folder) for each in containers
-                 for path in each['Config']['Labels'].get(_FILES, '').split(',')
+                 for path in each['Config']['Labels'].get(LABEL_CONFIG_FILES, '').split(',')
                  if os.path.isfile(path)}
         found = planning.plan(
             wanted, config, Present(self._former, self._record, files, present,

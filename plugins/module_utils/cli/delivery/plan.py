@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...lib.texts import listed
-from ...rpc.delivery import DONE, VARIABLES, Manifest, Record
+from ...rpc.delivery import DONE, FILE, VARIABLES, Manifest, Record
+from ..deploy.changes import scale_of
 from ..deploy.docker import Config
 
 NEW, NEW_IMAGE, RECREATED, STARTS, REMOVED = (
@@ -97,7 +98,7 @@ def plan(wanted: Manifest, config: Config, present: Present, kept: Collection[st
               if now[path] and path not in wanted.files and path not in kept]
     # A rollback leaves keys and certificates as they were last delivered.
     edited = [path for path in (*write, *remove) if now[path] not in ('', former.files.get(path))
-              if former.mark(now[path]) != present.record.parts.get('file ' + path)]
+              if former.mark(now[path]) != present.record.parts.get('%s %s' % (FILE, path))]
     if VARIABLES in edited and present.variables is not None and all(
             each in (former.variables.get(name), wanted.variables.get(name))
             for name, each in present.variables.items() if name not in _OWN_VARIABLES):
@@ -128,7 +129,7 @@ def refusal(name: str, host: str, found: Plan) -> tuple[str, str]:
 
 def _change(name: str, config: Config, present: Present, is_unbuilt: bool) -> str:
     if name not in present.hashes:
-        return NEW if scale_of(config['services'][name]) else ''
+        return NEW if _gets_containers(config['services'][name]) else ''
     old, new = present.config.get('services', {}).get(name, {}), config['services'][name]
     if is_unbuilt or old and old.get('image') != new.get('image'):
         return NEW_IMAGE
@@ -136,13 +137,11 @@ def _change(name: str, config: Config, present: Present, is_unbuilt: bool) -> st
             present.record.hashes.get(name, present.hashes[name]) != present.hashes[name]) or (
                 not present.record.hashes and present.record.outcome != DONE):
         return RECREATED
-    return STARTS if name in present.down and scale_of(new) else ''
+    return STARTS if name in present.down and _gets_containers(new) else ''
 
 
-def scale_of(service: Config) -> int:
-    """The number of containers that a service is to have."""
-    return 0 if 'provider' in service else int(
-        service.get('scale', service.get('deploy', {}).get('replicas', 1)))
+def _gets_containers(service: Config) -> bool:
+    return 'provider' not in service and bool(scale_of(service))
 
 
 def _options(config: Config, service: Config) -> object:

@@ -20,7 +20,7 @@ from ...errors import FilesError, NoSuchContainer, NotPermitted
 from ...lib.compose_file import parse
 from ...lib.files.source_digest import IGNORED
 from ...model import HostRow
-from ...names import application_of, check_workload_name
+from ...names import LABEL_CONFIG_FILES, LABEL_WORKING_DIR, application_of, check_workload_name
 from ...rpc.registry import method
 from ...settings import Settings
 from ...workloads.data import written_paths
@@ -32,8 +32,6 @@ from ...workloads.workloads import Workloads
 from .merge import Merged, merge
 from .sources import is_ignored
 
-_FOLDER = 'com.docker.compose.project.working_dir'
-_FILES = 'com.docker.compose.project.config_files'
 # Largest size of a mounted folder, in bytes. All of it is read at each deployment.
 _LARGEST = 100 << 20
 INSIST = 'With RINGFLEET_OVERWRITE=1, it deploys the files of this host all the same.'
@@ -219,7 +217,7 @@ class ProjectFiles:
     ) -> tuple[list[str], list[str]]:
         """The paths in the folder that a move would copy, and those that are too large."""
         data = set(self._data(name))
-        labels = {_FOLDER: folder, _FILES: ','.join(named)}
+        labels = {LABEL_WORKING_DIR: folder, LABEL_CONFIG_FILES: ','.join(named)}
         found, _rest = project_files([{'Config': {'Labels': labels}}], self._files, data)
         mounted = [
             each
