@@ -67,7 +67,7 @@ def images_in(path: str) -> list[Saved]:
                                    json.loads(config)['rootfs']['diff_ids'], each['Layers']))
             return found
     except (EOFError, KeyError, TypeError, ValueError, tarfile.TarError) as exc:
-        raise ConfigError('%s is no complete archive of an image' % path,
+        raise ConfigError('%s is not a complete image archive' % path,
                           'Write it with "docker save", or in the format docker-archive.') from exc
 
 

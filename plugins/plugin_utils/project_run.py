@@ -60,7 +60,7 @@ class ProjectRun:
         answer, rounds = self._ask(self._request, ''), 0
         while not answer.is_final:
             if (rounds := rounds + 1) > _ROUNDS + len(answer.used):
-                raise StateRefused('%s keeps changing its host' % self._request.name, 'Try again.')
+                raise StateRefused('%s keeps moving' % self._request.name, 'Try again.')
             # Without services, it comes from a host that the project has just left.
             answer = self._supply(answer) if answer.used else self._send()
         return answer
@@ -128,7 +128,7 @@ class ProjectRun:
             programs.docker('version')
         except (ConfigError, EngineError) as exc:
             raise ConfigError('The controller cannot build: %s' % exc.message,
-                              'Give it Docker with Compose, or set "build: host".') from exc
+                              'Install Docker and Compose there, or set "build: host".') from exc
         try:
             with built(programs, answer.builds, names, top, self._request.pulled) as found:
                 for number, (name, (tag, temporary)) in enumerate(found.items()):

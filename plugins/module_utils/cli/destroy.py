@@ -123,10 +123,10 @@ def _confirm(arguments: Namespace) -> None:
             raise StateRefused('This needs an answer, and there is no terminal',
                                'To do it without a question, add --confirm %s.' % arguments.name)
         with arguments.progress.paused():
-            arguments.say('Nothing can bring it back. Type the name of the application:')
+            arguments.say('This cannot be undone. Type the name of the application:')
             typed = sys.stdin.readline().strip()
     if typed != arguments.name:
-        raise StateRefused('Nothing was deleted, because that is another name')
+        raise StateRefused('Nothing was deleted, because the name does not match')
 
 
 def _left(found: Listing) -> list[str]:

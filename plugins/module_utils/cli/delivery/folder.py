@@ -61,7 +61,7 @@ class Folder:
         """:raises FilesError: a file cannot be written there."""
         found = Path(self.path, path)
         if not self._is_inside(found.parent):
-            raise FilesError('%s is behind a symbolic link on the host' % found,
+            raise FilesError('The path %s contains a symbolic link on the host' % found,
                              'Remove the link, or take the file out of the source.')
 
     def write(self, path: str, content: bytes, mode: int, user: int = -1, group: int = -1) -> None:

@@ -13,7 +13,7 @@ from ...lib.redaction import MASK, redacted
 from ..deploy.docker import Config
 from .request import SECRET_MODE, Request
 
-# Values such as "1", "on" and "yes" are no secrets, and would make a log unreadable.
+# Values such as "1", "on" and "yes" are not secrets, and would make a log unreadable.
 _SHORTEST = 4
 # The default of Ansible's MAX_FILE_SIZE_FOR_DIFF.
 _LARGEST = 104448

@@ -20,7 +20,7 @@ NEW, NEW_IMAGE, RECREATED, STARTS, REMOVED = (
 _OWN_VARIABLES = ('COMPOSE_FILE', 'COMPOSE_PROJECT_NAME')
 # Compose gives such a volume to the next container.
 _ANONYMOUS = re.compile('[0-9a-f]{64}')
-_INSIST = 'To deploy it all the same, add -e ringfleet_force=%s, or "force" to the module.'
+_INSIST = 'To deploy it anyway, add -e ringfleet_force=%s, or "force" to the module.'
 
 
 @dataclass(frozen=True)

@@ -162,7 +162,7 @@ def _up_to(name: str, points: Sequence[Point], moment: int, now: int,
 
 
 def _by_commit(points: Sequence[Point], to: str) -> Point | None:
-    """The last deployment of a commit, without changes on top of it if there is such a one."""
+    """The last deployment of a commit, preferably one without uncommitted changes."""
     typed, dash, _dirty = to.strip().lower().partition('-dirty')
     if len(typed) < 7 or any(each.id.startswith(typed) for each in points):
         return None

@@ -184,7 +184,7 @@ class Homes:
         if any(each.has_data for each in history.points) or copies_of(self._store, name).hosts or (
                 self._ledger.entry(name).parts):
             raise StateRefused(
-                'No host has the data of %s any more, but it has had some' % name,
+                '%s had data, but no host has it any more' % name,
                 'Run "ringfleet restore %s --to latest" or the playbook recover. %s' % (
                     name, _INSIST % name))
         if history.is_pending:

@@ -63,7 +63,7 @@ class DestroyApi:
             raise StateRefused('%s is one replica' % name, 'Name the whole application.')
         hosts, history = self._ask(self._hosts(), LIST, name=name), self._catalogue.read(name)
         if history.silent and not history.is_complete:
-            raise StateRefused('The restore points are unknown on %s' % '; '.join(
+            raise StateRefused('The restore points cannot be listed on %s' % '; '.join(
                 '%s: %s' % each for each in sorted(history.silent.items())))
         rows = rows_of(self._store, name)
         return {'hosts': hosts, 'jobs': self._jobs(name), 'is_pending': history.is_pending,
@@ -113,7 +113,7 @@ class DestroyApi:
         self._lookups.hosts_of()
         found = self._catalogue.keepers()
         if down := [each.host for each in found if each.state == DOWN]:
-            raise StateRefused('%s is down, and would keep its part' % listed(down),
+            raise StateRefused('%s is down, so its data cannot be deleted' % listed(down),
                                'Start it, or remove it from the fleet.')
         return found
 

@@ -161,7 +161,7 @@ class Belongings:
         is_written = self._spec and any(each.volume == name and not each.read_only
                                         for each in data_in(self._spec.request))
         if not self._has_data:
-            return 'the fleet has not put it there'
+            return 'the fleet did not create it'
         # Docker also deletes what is mounted in a volume's folder.
         if volume['Driver'] != 'local' or volume['DriverOpts'] or self._has_network_storage(
                 folder) or self._files.mounted_below(self._files.real(folder)):
@@ -246,7 +246,7 @@ class Belongings:
         if files.network_storage(folder) or files.kind(folder) != FOLDER:
             return
         if not files.kind(override):
-            yield Item('folder %s' % folder, stays='it has files of a person, and maybe secrets')
+            yield Item('folder %s' % folder, stays='it has your own files, and maybe secrets')
             return
         if stays := next(('container %s uses it' % each.name for each in self._others
                           if _folder_of(each) == folder), ''):

@@ -49,7 +49,7 @@ def check_released(rows: list[WorkloadRow]) -> None:
     """:raises StateRefused: the fleet runs the application."""
     for row in rows:
         if row.owner or row.move:
-            raise StateRefused('%s runs again, on %s' % (application_of(row.name), row.owner),
+            raise StateRefused('%s is running again, on %s' % (application_of(row.name), row.owner),
                                'Stop what deploys it, and run the command again.')
 
 
@@ -93,7 +93,8 @@ class Remains:
         """
         failures = self._failures.get(check_workload_name(name), ())
         if any(each.is_open and each.subject == name for each in self._operations.all()):
-            raise StateRefused('an operation works on %s' % name, 'See "ringfleet operations".')
+            raise StateRefused('an operation on %s is in progress' % name,
+                               'See "ringfleet operations".')
         is_busy = failures is None or self._replenisher.is_copying(name) or (
             self._keeper.is_storing(name))
         return {'items': [{'what': each.what, 'stays': each.stays, 'is_copy': each.is_copy}
