@@ -91,6 +91,17 @@ def test_a_pause_needs_no_network_and_a_round_sends_what_was_written(new_pair, d
     assert content(pair.target) == paused
 
 
+@pytest.mark.parametrize(("is_paused", "flushes"), [(False, 4), (True, 0)], ids=["round", "pause"])
+def test_a_large_patch_reaches_the_other_disk_in_parts_unless_the_application_waits(pair, monkeypatch, is_paused, flushes):
+    flushed, flush = [], os.fdatasync
+    monkeypatch.setattr(os, "fdatasync", lambda file: (flushed.append(os.readlink(f"/proc/self/fd/{file}")), flush(file)))
+    monkeypatch.setattr(patches, "_SPOOL_BYTES", MB)
+    write(pair.source / "db/large", 0, os.urandom(4 * patch.PART))
+    pair.pause() if is_paused else pair.round()
+    assert flushed.count(str(pair.target / "db/large")) == flushes
+    assert content(pair.target) == content(pair.source)
+
+
 def test_rsync_does_not_read_a_followed_file_when_it_copies_others(pair):
     write(pair.target / "db/large", 0, b"")
     write(pair.source / "db/large", 9 * MB)

@@ -132,7 +132,9 @@ def _has_changed(note: Note, look: Look, ranges: Sequence[Range]) -> bool:
 
 
 def _request(name: str, batch: list[Range], read: Callable[[int, int], bytes]) -> Message:
-    return {'verb': 'write', 'name': name, 'ranges': batch}, b''.join(read(*each) for each in batch)
+    data = b''.join(read(*each) for each in batch)
+    # Flushed all at once, a large patch would hold up the commits of that host's own databases.
+    return {'verb': 'write', 'name': name, 'ranges': batch, 'flush': len(data) >= PART}, data
 
 
 def parts(ranges: Iterable[Range]) -> Iterator[Range]:

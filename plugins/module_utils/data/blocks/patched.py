@@ -67,6 +67,8 @@ class PatchedFiles:
             try:
                 with self.journal.writing(file, _touched(file, request)):
                     _write(file, request, data)
+                if request.get('flush'):
+                    os.fdatasync(file)
             except OSError as exc:
                 del notes[name]
                 raise FilesError('%s/%s cannot be written: %s' % (

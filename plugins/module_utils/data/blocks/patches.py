@@ -61,6 +61,7 @@ class Patches:
         # out no others. And those of the round before.
         self.notes: dict[str, Note] = {}
         self.former: dict[str, Note] = {}
+        self._is_paused = False
         self._spool: _Spool | None = None
         # The other changes of its pause, unless rsync has sent them.
         self.staged: Staged | None = None
@@ -71,6 +72,7 @@ class Patches:
     def begin(self, is_urgent: bool, is_paused: bool) -> bool:
         """Begin a round. Returns whether any file is followed."""
         self.discard()
+        self._is_paused = is_paused
         former, self.former, self.notes = self.notes, {}, {}
         self._looks = (self._tracker.look if is_urgent else self._tracker.follow)(self.folder)
         now = self._tracker.way(self.folder)[1]
@@ -102,8 +104,9 @@ class Patches:
             with contextlib.suppress(Replaced):
                 ranges = self._changed(name, note)
                 after = next_note(note, self._looks[name], ranges, time.time())
-                for each in self._requests(name, ranges, theirs[name], after):
-                    ask(*each)
+                for request, data in self._requests(name, ranges, theirs[name], after):
+                    # A paused application does not wait for the other host's disk.
+                    ask({**request, 'flush': False} if self._is_paused else request, data)
                 self.notes[name] = after
 
     def _changed(self, name: str, note: Note) -> list[Range]:

@@ -19,12 +19,11 @@ from typing import NamedTuple
 
 from ...lib.clock import STEP_MS
 from ...lib.files.changes import MARGIN_NS
-from ...lib.files.disk import MOST_UNWRITTEN
 from ...lib.files.no_links import regular
 from ..blocks.chunks import CHUNK
 from ..blocks.extents import Range
 from ..blocks.journal import Journal, Marks, state_of
-from ..blocks.patch import parts
+from ..blocks.patch import PART, parts
 from ..blocks.patched import punch, write_all
 from .modified import changed_files
 
@@ -127,7 +126,7 @@ class Mirror:
             mark(min(size, theirs.st_size), abs(size - theirs.st_size))
             os.ftruncate(file, theirs.st_size)
         for count, (start, data) in enumerate(_differing(source, file, ranges), 1):
-            if count % (MOST_UNWRITTEN // CHUNK) == 0:
+            if count % (PART // CHUNK) == 0:
                 os.fdatasync(file)
             mark(start, len(data))
             if data == bytes(len(data)):
