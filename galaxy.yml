@@ -1,7 +1,7 @@
 ---
 namespace: ringfleet
 name: core
-version: 2.3.0
+version: 2.4.0
 readme: README.md
 authors:
   - the ringfleet.core authors

@@ -1530,3 +1530,24 @@ releases:
           name: project_problems
           namespace: null
     release_date: '2027-01-09'
+  2.4.0:
+    changes:
+      bugfixes:
+        - A large patch of a standby copy was flushed at once, and held up the commits
+          of other databases on the backup host.
+      minor_changes:
+        - '``restore --only SERVICE`` takes back the data of some services, and keeps
+          the version and all other data.'
+        - '``restore --as`` has the options ``--from``, ``--image``, ``--env``, ``--open``
+          and ``--for``. ``ps``, ``logs``, ``compose exec`` and ``destroy`` know such
+          copies on any host.'
+        - '``ringfleet compose up -d --try`` deploys to a copy of the data first. The
+          modules ``compose`` and ``project`` and the playbook ``deploy`` have the option
+          ``trial``.'
+        - Copies have a lower share of the CPU than applications, and are stopped before
+          they fill the disk or the memory.
+      release_summary: Updates can be tried on a copy first. Run the playbook ``upgrade``.
+      security_fixes:
+        - With Docker before 25.0.5 and a resolver on the host's loopback address, a
+          copy of ``restore --as`` or of a weekly trial could look up names outside.
+    release_date: '2027-01-10'

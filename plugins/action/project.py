@@ -33,11 +33,13 @@ from ..module_utils.cli.delivery.request import (
     framed,
 )
 from ..module_utils.errors import ConfigError, RingfleetError, WatcherUnavailable
+from ..module_utils.rpc.trial import MODES
 from ..module_utils.version import VERSION
 from ..plugin_utils.project_run import ProjectRun
 from ..plugin_utils.project_source import Source, assignments, variables_of
 
 _PATHS = {'type': 'list', 'elements': 'str', 'default': []}
+_OFF = 'never'
 _OPTIONS = {
     'name': {'type': 'str', 'required': True},
     'src': {'type': 'str'},
@@ -52,6 +54,7 @@ _OPTIONS = {
     'include': _PATHS,
     'profiles': _PATHS,
     'refresh': {'type': 'bool', 'default': False},
+    'trial': {'type': 'str', 'choices': [*MODES, _OFF], 'default': _OFF},
     'force': {'type': 'bool', 'default': False},
     'author': {'type': 'str'},
     'commit': {'type': 'str'},
@@ -96,7 +99,8 @@ def _request(params: Mapping[str, Any], task_vars: Mapping[str, Any], check: boo
     return Request(FORMAT, name, folder, params['state'], check, params['force'],
                    params['refresh'], params['build'], params['author'] or _author(task_vars),
                    # AWX copies a project without its repository.
-                   params['commit'] or _from_awx(task_vars, 'project_revision')[:12])
+                   params['commit'] or _from_awx(task_vars, 'project_revision')[:12],
+                   trial='' if params['trial'] == _OFF else params['trial'])
 
 
 class ActionModule(ActionBase):

@@ -46,7 +46,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 
 _KEYS = ('build', 'env', 'files', 'folder', 'images', 'include', 'profiles', 'registries', 'src',
-         'state')
+         'state', 'trial')
 
 
 def project_problems(projects: object, chosen: Sequence[str], forced: Sequence[str]) -> list[str]:

@@ -17,6 +17,7 @@ OVERRIDE_FILES = ('compose.override.yml', 'compose.override.yaml', 'docker-compo
 # Docker Compose: the container's project, its service, and the services on which that depends.
 LABEL_PROJECT = 'com.docker.compose.project'
 LABEL_SERVICE = 'com.docker.compose.service'
+LABEL_NUMBER = 'com.docker.compose.container-number'
 LABEL_WORKING_DIR = 'com.docker.compose.project.working_dir'
 LABEL_CONFIG_FILES = 'com.docker.compose.project.config_files'
 LABEL_DEPENDS_ON = 'com.docker.compose.depends_on'
@@ -66,10 +67,12 @@ LABEL_HISTORY = 'ringfleet.history'
 LABEL_AUTO_ROLLBACK = 'ringfleet.auto_rollback'
 LABEL_SHARE_VOLUMES = 'ringfleet.share_volumes'
 # All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
+LABEL_TRY = 'ringfleet.try'
+LABEL_TRY_TIMEOUT = 'ringfleet.try.timeout'
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY, LABEL_WAL,
                LABEL_WAL_KEEP, LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH,
                LABEL_STANDBY, LABEL_STANDBY_FAILOVER, LABEL_STANDBY_MAX_AGE, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER, LABEL_REPLICAS, LABEL_IGNORE,
-               LABEL_HISTORY, LABEL_AUTO_ROLLBACK, LABEL_MESH_CLIENTS, LABEL_SHARE_VOLUMES)
+               LABEL_HISTORY, LABEL_AUTO_ROLLBACK, LABEL_MESH_CLIENTS, LABEL_SHARE_VOLUMES, LABEL_TRY, LABEL_TRY_TIMEOUT)
 
 # Part of the names of data that was put aside (workloads/aside.py).
 ASIDE = '.ringfleet-'

@@ -4,6 +4,6 @@
 """The version of the program on the hosts, and its protocol. The roles read this file as well."""
 from __future__ import annotations
 
-VERSION = '2.3.0'
+VERSION = '2.4.0'
 # Rises with each change of a table, a stored format, or what watchers say to each other. Watchers work together only if they have the same.
-PROTOCOL = 14
+PROTOCOL = 15

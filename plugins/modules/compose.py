@@ -78,6 +78,16 @@ options:
     choices: [auto, always, never]
     default: auto
     version_added: 1.14.0
+  trial:
+    description:
+      - Whether to deploy to a copy of the application's data first. See C(docs/trials.md).
+      - With V(required), the project is deployed only if that passes, and a version that has failed
+        is not tried again. V(again) also tries such a one, and V(only) never deploys.
+      - V(if-possible) also deploys a version that could not be tried.
+    type: str
+    choices: [required, only, again, if-possible, never]
+    default: never
+    version_added: 2.4.0
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.attributes
@@ -146,6 +156,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import report
 from ..module_utils.rpc.client import argument_spec
+from ..module_utils.rpc.trial import MODES, ONLY
 
 # "Created", "Running" and "Healthy" are also printed for what has not changed.
 _ACTION = re.compile(
@@ -166,7 +177,8 @@ def command_of(params: dict[str, Any]) -> list[str]:
     pull = ['--pull=%s' % params['pull']] if params['pull'] else []
     wait = ['--wait'] if params['wait'] else []
     copy = {'always': ['--copy'], 'never': ['--no-copy']}.get(params.get('copy', ''), [])
-    return ['up', '--detach', *build, *pull, *orphans, *wait, *copy, *params['services']]
+    trial = ['--try=%s' % params['trial']] if params.get('trial', 'never') != 'never' else []
+    return ['up', '--detach', *build, *pull, *orphans, *wait, *copy, *trial, *params['services']]
 
 
 def options_of(params: dict[str, Any]) -> list[str]:
@@ -191,7 +203,7 @@ def compose(module: AnsibleModule) -> dict[str, Any]:
     params = module.params
     dry_run = ['--dry-run'] if module.check_mode else []
     commands = [[*dry_run, *command_of(params)]]
-    if params['state'] == 'restarted':
+    if params['state'] == 'restarted' and params.get('trial') != ONLY:
         commands.append([*dry_run, 'restart', *params['services']])
     about: dict[str, Any] = {}
     if params['state'] == 'stopped':
@@ -262,6 +274,7 @@ def main() -> None:
             remove_orphans={'type': 'bool', 'default': False},
             wait={'type': 'bool', 'default': False},
             copy={'type': 'str', 'choices': ['auto', 'always', 'never'], 'default': 'auto'},
+            trial={'type': 'str', 'choices': [*MODES, 'never'], 'default': 'never'},
         ),
         supports_check_mode=True,
     )

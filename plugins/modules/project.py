@@ -74,6 +74,16 @@ options:
     description: Pull all images again, and build on the newest base images.
     type: bool
     default: false
+  trial:
+    description:
+      - Whether to deploy to a copy of the application's data first. See C(docs/trials.md).
+      - With V(required), the project is deployed only if that passes, and a version that has failed
+        is not tried again. V(again) also tries such a one, and V(only) never deploys.
+      - V(if-possible) also deploys a version that could not be tried.
+    type: str
+    choices: [required, only, again, if-possible, never]
+    default: never
+    version_added: 2.4.0
   force:
     description:
       - Deploy even if that undoes a rollback or an edit, whose files are then put aside.

@@ -37,6 +37,27 @@ options:
   copy:
     description: Start the point under this name, cut off from everything.
     type: str
+  expires:
+    description: With O(copy), remove it after this time, such as V(2d).
+    type: str
+    version_added: 2.4.0
+  open:
+    description:
+      - With O(copy), a service and its port, such as V(web:80). A free port of the host's loopback
+        address leads there, and RV(msg) names it.
+    type: str
+    version_added: 2.4.0
+  only:
+    description: Take back only the data of these services, and keep the version.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.4.0
+  force:
+    description: With O(only), also data that is shared, or from before the present version.
+    type: bool
+    default: false
+    version_added: 2.4.0
   into:
     description: Only write the files of the point into this new folder.
     type: path
@@ -97,6 +118,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.errors import ConfigError
+from ..module_utils.notation import duration_s, no_duration
 from ..module_utils.rpc import history
 from ..module_utils.rpc.client import Client, argument_spec, run
 
@@ -110,8 +133,14 @@ def restore(module: AnsibleModule, client: Client) -> dict[str, Any]:
     options = {'copy': params['copy'] or '', 'folder': params['into'] or '',
                'is_trial': params['trial']}
     in_place = not any(options.values())
+    if params['copy']:
+        for_s = duration_s(params['expires'] or '0s')
+        if for_s is None:
+            raise ConfigError(no_duration(params['expires']))
+        options.update(for_s=for_s, way_in=params['open'] or '')
+    part = {'only': params['only'], 'insists': params['force']} if params['only'] else {}
     found = history.plan(client, name, module.check_mode, to=params['to'], in_place=in_place,
-                         exact=params['exact'])
+                         exact=params['exact'], **part)
     result = history.for_module(client, found, module.check_mode, in_place, **options)
     return dict(result, changed=not params['trial'])
 
@@ -121,8 +150,10 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec(name={'type': 'str', 'required': True}, to={'type': 'str', 'required': True},
                       copy={'type': 'str'}, into={'type': 'path'}, trial=flag, if_absent=flag,
-                      exact=flag),
-        supports_check_mode=True, mutually_exclusive=[('copy', 'into')])
+                      exact=flag, expires={'type': 'str'}, open={'type': 'str'}, force=flag,
+                      only={'type': 'list', 'elements': 'str', 'default': []}),
+        supports_check_mode=True, mutually_exclusive=[('copy', 'into')],
+        required_by={'expires': 'copy', 'open': 'copy'})
     run(module, lambda client: restore(module, client))
 
 

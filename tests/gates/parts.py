@@ -134,6 +134,8 @@ SHARES = (
               "cli/delivery cli/deploy deploy watcher/compose watcher/destroy", "plugins/action plugins/plugin_utils"),
         _slow(_on_lab("git-sources", "builds, archives, logins and replicas in the playbook deploy", "tests/integration/git/test_deploy_playbook.py"), 8,
               "cli/delivery watcher/compose", "plugins/action plugins/plugin_utils"),
+        _slow(_on_lab("trials", "updates are tried on a copy; staging copies; the restore of a part", "tests/integration/trials"), 14,
+              "cli/deploy deploy/trial runner/restore"),
         _scenario("drain", "a host is drained and used again", 3, "moves/drain", "roles/leave"),
     )),
     # galaxy-importer gives ansible-lint 180 s, which is too little at idle priority.

@@ -64,7 +64,7 @@ PURE = (
     "network/surroundings/starters.py", "network/mesh/port_users.py",
     "cluster/ring/view.py", "cluster/ring/splits.py", "failover/drill/result.py", "failover/drill/route.py", "failover/drill/texts.py",
     "failover/drill/application.py", "watcher/notify/journal.py", "data/history/placement.py",
-    "cli/delivery/override.py", "cli/delivery/output.py", "cli/delivery/plan.py",
+    "cli/delivery/override.py", "cli/delivery/output.py", "cli/delivery/plan.py", "deploy/trial/texts.py", "runner/restore/part.py",
     "jobs/job.py", "cluster/rotation.py", "rotation/inventory.py", "rotation/exposed.py",
     "deploy/supervision/verdict.py", "deploy/supervision/baseline.py", "deploy/supervision/failure.py", "deploy/supervision/texts.py",
     "lib/problems/*.py", "watcher/status/causes.py", "watcher/status/host_problems.py", "watcher/status/losses.py",
@@ -140,11 +140,11 @@ def test_only_these_files_delete_or_replace_what_may_be_data() -> None:
     assert files_with(call) == [
         "data/api.py", "data/history/fetch.py", "data/history/holds.py", "data/history/keeper.py", "data/history/manifest.py", "data/history/mirrors.py",
         "data/standby/loans.py", "data/standby/quiesce.py", "data/standby/received.py", "data/standby/reuse.py",
-        "data/wal/logs.py", "data/wal/replay/replayer.py", "data/wal/stored.py",
+        "data/wal/logs.py", "data/wal/replay/replayer.py", "data/wal/stored.py", "deploy/trial/attempt.py",
         "engine/docker.py", "engine/interface.py", "failover/drill/traces.py",
         "host_state/placeholders.py", "runner/restore/former_code.py", "runner/restore/former_data.py", "runner/restore/former_files.py",
         "runner/restore/journal.py",
-        "runner/restore/places.py", "runner/restore/restorer.py", "runner/restore/switch.py", "runner/restore/trials.py",
+        "runner/restore/places.py", "runner/restore/restorer.py", "runner/restore/sandbox.py", "runner/restore/switch.py", "runner/restore/trials.py",
         "watcher/compose/files.py", "watcher/destroy/belongings.py", "workloads/aside.py", "workloads/configuration.py", "workloads/local_data.py",
         "workloads/placeholders.py", "workloads/workloads.py"]
 

@@ -55,6 +55,8 @@ class FakeCgroups:
     def text(self, path):
         if self.folder != 'top':
             return read_text(path)
+        if not path.endswith('.pressure'):
+            return None
         if path.endswith('cpu.pressure'):
             return 'some avg10=0 avg60=%d avg300=0' % (40 if self.wanted() > 0.7 * self.CAPACITY else 0)
         return 'full avg10=0 avg60=%.1f avg300=0' % self.full['memory' if 'memory' in path else 'io']

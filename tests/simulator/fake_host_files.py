@@ -75,9 +75,12 @@ class FakeHostFiles:
     def has_database(self, path):
         return any(self.content[each].startswith(SQLITE.decode()) for each in self._below(path))
 
-    def database_in(self, folder, _since_ns):
-        return next((each for each in self._below(folder) if DISPOSABLE.isdisjoint(each[len(folder):].split('/'))
-                     if each.endswith(SERVER_FILES) or self.has_database(each)), '')
+    def database_in(self, folder, since_ns):
+        return next(self.databases_in(folder, since_ns), '')
+
+    def databases_in(self, folder, _since_ns):
+        return (each for each in self._below(folder) if DISPOSABLE.isdisjoint(each[len(folder):].split('/'))
+                if each.endswith(SERVER_FILES) or self.has_database(each))
 
     def edit(self, path, text):
         """A user writes a file."""
@@ -250,6 +253,12 @@ class FakeHostFiles:
     @staticmethod
     def contents(archive):
         return {path: Content(text.encode()) for files in json.loads(zlib.decompress(archive)).values() for path, text in files.items()}
+
+    @staticmethod
+    def overlaid(base, top, gone):
+        below, above = (json.loads(zlib.decompress(each)) if each else {} for each in (base, top))
+        kept = {root: {path: text for path, text in files.items() if not is_below(path, (*gone, *above))} for root, files in below.items()}
+        return zlib.compress(json.dumps({**kept, **above}, sort_keys=True).encode())
 
     def packed_digests(self, archive):
         return {path: each.data.decode() for path, each in self.contents(archive).items()}

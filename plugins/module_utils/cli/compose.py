@@ -18,6 +18,7 @@ import threading
 import time
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from typing import Any, NoReturn
 
 from ..errors import (
@@ -36,6 +37,7 @@ from ..rpc.operations import wait
 from .child import execute
 from .compose_project import COMPOSE, Project, missing, project_of
 from .compose_replicas import AllReplicas, concerns_all
+from .compose_trial import TriedUp
 from .compose_words import Words, split
 from .data import confirm
 from .deploy import changes, images
@@ -56,6 +58,8 @@ _SEND_S = 120.0
 _PAUSE_S = 600
 _SHOWN = 5
 # These choose an engine too, and some of them take precedence over DOCKER_HOST.
+# With the user's files, "down" would also remove the volumes and networks that they name.
+_NOT_FOR_COPIES = ('create', 'down', 'run', 'scale', 'up', 'watch')
 _OTHER_ENGINE = ('DOCKER_CONTEXT', 'DOCKER_TLS', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH')
 
 
@@ -72,6 +76,10 @@ def compose(client: Client, arguments: Namespace) -> NoReturn:
     lock = _Lock(client, project.name, words.command)
     try:
         place = _place(client, words, project, lock if _locks(words) else None, arguments.say)
+        if place.get('is_copy') and words.command in _NOT_FOR_COPIES:
+            raise StateRefused(
+                '%s is a copy, and your Compose files may lead to its original' % project.name,
+                '"ringfleet destroy" removes it, and "ringfleet restore --as" makes another.')
         if words.command in ('create', 'up') and not words.is_dry_run:
             sign(client, project)
         if not place.get('replicas') or not concerns_all(words):
@@ -98,7 +106,16 @@ def _become(
     contexts = images.contexts(Docker(words, project.folder, environment), project.config, words)
     if place['row'] is not None:
         _check_end(words, project, place, arguments.progress)
-    sent = _send(client, words, project, place, contexts)
+    if words.command == 'up' and parse(words.arguments).trial:
+        tried = TriedUp(
+            words, project, client=Client(client.path, _SEND_S), host=place['host'],
+            docker=Docker(words, project.folder, environment), progress=arguments.progress,
+            would_send=partial(_send, client, words, project, place, contexts, True),
+        ).run(arguments.output == 'json')
+        arguments.words = [*arguments.words[:len(arguments.words) - len(words.arguments)], *tried]
+        words = split(arguments.words)
+    sent = {} if place.get('is_copy') else _send(
+        client, words, project, place, contexts, words.is_dry_run)
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
         is_edited = place.get('replicas') and place['row'] is None and words.deploys and (
@@ -284,7 +301,7 @@ def _check_end(words: Words, project: Project, place: dict[str, Any],
 
 
 def _send(client: Client, words: Words, project: Project, place: dict[str, Any],
-          contexts: list[str]) -> dict[str, list[str]]:
+          contexts: list[str], check: bool) -> dict[str, list[str]]:
     """Refuse older inputs, and bring the files to the project's host. Returns the answer of the
     method compose.send, or {}. :param contexts: as images.contexts.
     """
@@ -292,7 +309,7 @@ def _send(client: Client, words: Words, project: Project, place: dict[str, Any],
         return dict(Client(client.path, _SEND_S).call(
             method, name=project.name, host=place['host'], folder=project.folder,
             named=list(project.files), used=list(project.mounted), contexts=contexts,
-            check=words.is_dry_run, overwrites=os.environ.get('RINGFLEET_OVERWRITE') == '1'))
+            check=check, overwrites=os.environ.get('RINGFLEET_OVERWRITE') == '1'))
 
     if contexts and project.folder:
         call('compose.build')

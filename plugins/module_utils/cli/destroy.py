@@ -28,6 +28,12 @@ def destroy(client: Client, arguments: Namespace) -> Answer:
     them, and asks for its name.
     """
     client, name = patient(client), arguments.name
+    copies = client.call('staging.info')['copies']
+    if copy := next((each for each in copies if each['name'] == name), None):
+        return _destroy_copy(client, arguments, copy)
+    if own := [each['name'] for each in copies if each['original'] == name]:
+        raise StateRefused('Nothing was deleted: %s has the copy %s' % (name, own[0]),
+                           'Run "ringfleet destroy %s" first.' % own[0])
     found = _listing(client, name, lambda now: now['is_pending'], _LISTED_S)
     if found['is_pending']:
         raise StateRefused('The hosts are still listing or storing its points', 'Try again soon.')
@@ -62,6 +68,16 @@ def destroy(client: Client, arguments: Namespace) -> Answer:
         client.call('destroy.forget', name=name)
     return found, '\n'.join([
         '%s is destroyed.' % name, *_section('This stays:', _staying(found, False))]), True
+
+
+def _destroy_copy(client: Client, arguments: Namespace, copy: Listing) -> Answer:
+    text = 'This deletes %(name)s on %(host)s, a copy of %(original)s, with its data.' % copy
+    if arguments.dry_run:
+        return copy, text, True
+    arguments.say(text)
+    _confirm(arguments)
+    patient(client, _LISTED_S).call('staging.remove', host=copy['host'], name=copy['name'])
+    return copy, '%(name)s is destroyed.' % copy, True
 
 
 def _unchanged(client: Client, name: str, shown: Listing) -> Listing:

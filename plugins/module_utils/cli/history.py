@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 from argparse import Namespace
+from functools import partial
 
 from ..errors import HistoryError
 from ..lib.texts import age, size_text
@@ -98,15 +99,32 @@ def restore(client: Client, arguments: Namespace) -> Answer:
     if in_place and not arguments.to:
         raise HistoryError('Say to which point %s should go back' % arguments.name,
                            'Add for example --to "2 hours ago", or --to latest.')
+    has_version = bool(arguments.source or arguments.images or arguments.variables)
+    if not arguments.copy and (has_version or arguments.for_s or arguments.way_in):
+        raise HistoryError('--for, --open, --from, --image and --env are options of a copy',
+                           'Add --as NAME.')
+    only = [each for words in arguments.only for each in words.split(',')]
     found = operations.plan(client, arguments.name, arguments.dry_run, arguments.say,
-                            to=' '.join(arguments.to), in_place=in_place, exact=arguments.exact)
+                            to=' '.join(arguments.to), in_place=in_place, exact=arguments.exact,
+                            **{'only': only, 'insists': arguments.force} if only else {})
     if found.get('to_means'):
         arguments.say(found['to_means'])
     if in_place:
         return _in_place(client, arguments, found)
     arguments.say('\n'.join([_described(found), *operations.alternatives(found)]))
-    ended = operations.restore(client, found, arguments.progress.show, copy=arguments.copy,
-                               folder=folder, is_trial=arguments.is_trial, check=arguments.dry_run)
+    begin = partial(operations.restore, client, found, arguments.progress.show, copy=arguments.copy,
+                    folder=folder, is_trial=arguments.is_trial, for_s=arguments.for_s,
+                    way_in=arguments.way_in)
+    if has_version and not arguments.dry_run:
+        # Other commands start faster without its imports.
+        from .staging import other_version
+        begin(check=True)
+        with other_version(client, arguments, found['host']) as deploy:
+            if (ended := begin())['outcome'] == 'done':
+                arguments.say(ended['message'])
+                ended = deploy()
+    else:
+        ended = begin(check=arguments.dry_run)
     return dict(found, **ended), ended['message'] or 'Nothing was changed.', (
         ended['outcome'] == 'done')
 

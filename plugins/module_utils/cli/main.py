@@ -100,6 +100,13 @@ COMMANDS = {
         _option('--to', nargs='+', default=[], metavar='WHEN', help='a point, "latest", "copy", or a time such as "2 hours ago" or "14:00 UTC"'),
         _option('--exact', action='store_true', help='replay the streamed log of its PostgreSQL up to that second'),
         _option('--as', dest='copy', default='', metavar='NAME', help='start it on this host beside the application, cut off from everything'),
+        _option('--for', dest='for_s', type=seconds, default=0, metavar='TIME', help='with --as: remove the copy after this time, such as 2d'),
+        _option('--open', dest='way_in', default='', metavar='SERVICE:PORT', help='with --as: let a port of this host\'s loopback address lead there'),
+        _option('--from', dest='source', default='', metavar='FOLDER', help='with --as: deploy the Compose project of this folder to the copy'),
+        _option('--image', dest='images', action='append', default=[], metavar='SERVICE=IMAGE', help='with --as: another image; may be repeated'),
+        _option('--env', dest='variables', action='append', default=[], metavar='SERVICE:NAME=VALUE', help='with --as: another variable; may be repeated'),
+        _option('--only', action='append', default=[], metavar='SERVICE', help='take back only its data, and keep the version; may be repeated'),
+        _option('--force', action='store_true', help='with --only: also data that is shared, or from before the present version'),
         _option('--into', default='', metavar='FOLDER', help='only write its files into a new folder of this host'),
         _option('--try', dest='is_trial', action='store_true', help='start it cut off, wait until it is healthy, and remove it')]),
     'rollback': (history.rollback, [

@@ -19,6 +19,7 @@ _TROUBLED = ('exited', 'missing', 'restarting', 'unhealthy', 'unknown')
 def ps(client, arguments):
     """Show all managed applications, where they run, and why some cannot move."""
     answer = client.call('workload.info')
+    answer['copies'] = client.call('staging.info')['copies']
     shown = answer if arguments.all else tables.without_removed(answer)
     # Hosts that do not report may be in maintenance.
     well = not answer['problems'] and not any(each['missing'] or each['not_reporting'] == 'down' or not each['not_reporting'] and each['state'] in _TROUBLED

@@ -127,6 +127,9 @@ def workloads(answer, unshown=0):
             notes.append('moving to %s' % each['move_to'])
         rows.append((each['name'], each['owner'], each['state'], each['epoch'], each['move'], each['image'], '; '.join(notes)))
     rows.extend((name, 'not managed', '', '', '', '', problem) for name, problem in sorted(answer['problems'].items()) if name not in named)
+    rows.extend((each['name'], each['host'], 'copy', '', '', '', '; '.join(filter(None, (
+        'of %s' % each['original'], each['port'] and '%(service)s at 127.0.0.1:%(port)d' % each, each['until'] and 'until %s UTC' % clock(each['until']),
+        each['trouble'])))) for each in answer.get('copies', ()))
     after = '%d removed application%s not shown, see --all' % (unshown, '' if unshown == 1 else 's') if unshown else ''
     after = '\n'.join(filter(None, [*('%(name)s: %(message)s' % each for each in answer.get('replicas', {}).values()), after]))
     return Table(('APPLICATION', 'HOST', 'STATE', 'EPOCH', 'OPEN MOVE', 'IMAGE', 'NOTES'), rows, ('APPLICATION', 'HOST', 'STATE', 'NOTES'), after)

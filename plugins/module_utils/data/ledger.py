@@ -198,6 +198,14 @@ class Ledger:
                 identity, holding.generation, max(entry.number, known.entry.number) + 1,
                 self._host, holding.lasting))
 
+    def detach(self, name: str) -> None:
+        """A restore gives other folders to an instance that stays. They count as those of new
+        containers, until ``accept``. Needs no ring.
+        """
+        with self._lock(name):
+            holding = self.holdings.of(name)
+            self.holdings.put(name, holding and replace(holding, instance=''))
+
     def sync(self, name: str, is_deployed: bool) -> Entry:
         """Bring the ledger up to date with what this host has, and return the Entry. It is
         empty if this host has no Holding.

@@ -86,6 +86,15 @@ class FreshCopy:
         return '%s gets no fresh copy: %s.' % (name, obstacle.rstrip('.')) if obstacle else (
             'The present data of %s is copied, as this may migrate it.' % name)
 
+    def before_trial(self, row: WorkloadRow) -> Steps[None]:
+        """A trial takes the newest copy or point, and says how old that is."""
+        view = self._last_pass.view
+        if any(each.name == row.name and standby_s(each.labels) for each in view.managed):
+            yield Progress('copying its data to the backup hosts', True)
+            newest = (yield from self._waiting.result(
+                lambda: copies_of(self._store, row.name))).newest
+            yield from self._copy(row, newest is None or newest.revision < row.data_since)
+
     def _take(self, row: WorkloadRow, is_forced: bool, has_history: bool) -> Steps[str]:
         obstacle = yield from self._copy(row, is_forced)
         if obstacle and is_forced:

@@ -16,6 +16,7 @@ from ..rpc.deployment import PAUSE, failure_action
 
 # As in Swarm.
 _MONITOR_S = 5.0
+_PART = re.compile(r'(\d+(?:\.\d+)?)([^\d.]+)')
 _UNITS_S = {'h': 3600.0, 'm': 60.0, 's': 1.0, 'ms': 0.001}
 
 
@@ -35,10 +36,13 @@ def policy_of(update_config: Mapping[str, Any]) -> UpdatePolicy:
     """:param update_config: as "docker compose config --format=json" prints it."""
     action, flaw = failure_action(update_config)
     monitor = str(update_config.get('monitor') or '')
-    # Compose prints durations as Go does, such as "1m30s" and "1.5s".
-    parts = re.findall(r'(\d+(?:\.\d+)?)([^\d.]+)', monitor) if '$' not in monitor else []
-    monitor_s = sum(float(number) * _UNITS_S.get(unit, 0.0) for number, unit in parts)
-    if monitor and not parts:
+    is_duration = '$' not in monitor and _PART.search(monitor)
+    if monitor and not is_duration:
         flaw = 'monitor is %r; write a duration such as 30s' % monitor[:40]
     return UpdatePolicy(update_config.get('order') == START_FIRST, action,
-                        monitor_s if parts else _MONITOR_S, flaw)
+                        seconds_of(monitor) if is_duration else _MONITOR_S, flaw)
+
+
+def seconds_of(duration: str) -> float:
+    """Compose prints durations as Go does, such as "1m30s" and "1.5s"."""
+    return sum(float(number) * _UNITS_S.get(unit, 0.0) for number, unit in _PART.findall(duration))

@@ -33,6 +33,7 @@ from ..names import (
     LABEL_SHARE_VOLUMES,
     LABEL_STANDBY,
     LABEL_STANDBY_MAX_AGE,
+    LABEL_TRY_TIMEOUT,
     LABEL_VOLUMES,
     LABEL_WAL,
     LABEL_WAL_KEEP,
@@ -231,6 +232,8 @@ def _unclear(labels):
     for label, (known, suggested) in _CHOICES.items():
         if word(labels.get(label, '')) not in known:
             yield label, 'Use %s.' % suggested
+    if LABEL_TRY_TIMEOUT in labels and not duration_s(labels[LABEL_TRY_TIMEOUT]):
+        yield LABEL_TRY_TIMEOUT, 'Use a duration such as 30m or 2h.'
     if LABEL_WAL_KEEP in labels and LABEL_WAL not in labels:
         yield LABEL_WAL_KEEP, 'It counts only on the service that has the label %s.' % LABEL_WAL
     for label in (LABEL_STANDBY, LABEL_STANDBY_MAX_AGE, LABEL_WAL_KEEP):

@@ -64,6 +64,11 @@ def failure_action(update_config: Mapping[str, Any]) -> tuple[str, str]:
     return PAUSE, 'failure_action is %r; write %s, %s or %s' % (text[:40], *ACTIONS)
 
 
+def scale_of(service: Mapping[str, Any]) -> int:
+    """The number of containers that the Compose files give a service."""
+    return int(service.get('scale', service.get('deploy', {}).get('replicas', 1)))
+
+
 def reachable(edges: Mapping[str, Iterable[str]], starts: Iterable[str]) -> set[str]:
     """The nodes that one or more edges lead to from ``starts``."""
     found: set[str] = set()

@@ -151,6 +151,8 @@ def restore(client: Client, found: Answer, show: Show = bool, **options: object)
         options['rollback'] = True
     if found.get('until_ms'):
         options['until'] = found['until_ms']
+    if found.get('only'):
+        options.update(only=found['only'], insists=found['insists'])
     begun = client.call('history.restore', name=found['name'], point=found['point']['id'],
                         host=found['host'], version=found['version'], **options)
     if options.get('check'):
@@ -213,6 +215,8 @@ def alternatives(found: Answer) -> list[str]:
 def effects(found: Answer) -> list[str]:
     """What a restore in place will do, in sentences."""
     name, point = found['name'], found['point']
+    if found.get('only'):
+        return _effects_on_a_part(found)
     lines = ['%s on %s will run %s, as in point %s.' % (
         name, found['host'], point['version'], point['id'])]
     if found['is_other_version'] and found.get('health'):
@@ -241,6 +245,20 @@ def effects(found: Answer) -> list[str]:
     return lines + alternatives(found)
 
 
+def _effects_on_a_part(found: Answer) -> list[str]:
+    part = found['part']
+    lines = ['%s on %s keeps its version. This data goes back to a copy of %s ago: %s.' % (
+        found['name'], found['host'], age(found['lost_s']), ', '.join(part['restored']))]
+    if found.get('until_ms'):
+        lines.append('The log then takes its database to %s.' % found['until_text'])
+    if part['staying']:
+        lines.append('This stays as it is now, so the two may not match: %s.'
+                     % ', '.join(part['staying']))
+    lines.append('These containers are replaced, and their present data is put aside: %s.'
+                 % ', '.join(part['containers']))
+    return lines + alternatives(dict(found, has_other_data=False))
+
+
 def for_module(client: Client, found: Answer, check: bool, in_place: bool,
                **options: object) -> Answer:
     """Carry out a plan, and return the result of a module. :raises HistoryError: it has failed."""
@@ -252,7 +270,8 @@ def for_module(client: Client, found: Answer, check: bool, in_place: bool,
     result['msg'] = ' '.join(filter(None, (found.get('to_means'), result['msg'])))
     if ended['message'] or not in_place:
         result['msg'] = ' '.join((result['msg'], *alternatives(found)))
-    after = '%s\n%s' % (point['version'], 'data of %s\n' % point['taken_at'] * point['has_data'])
+    version = found['present'] if found.get('only') else point['version']
+    after = '%s\n%s' % (version, 'data of %s\n' % point['taken_at'] * point['has_data'])
     if found.get('until_ms'):
         after += 'database of %s\n' % found['until_text']
     diff = {'before': found['present'] and found['present'] + '\n', 'after': after}

@@ -14,7 +14,7 @@ WAITING = frozenset((
     # Copies, logs and history, which other hosts store or a migration converts.
     'standby copies', 'old standby copies', 'streams', 'log shipping', 'arrived logs',
     'stored logs', 'versions', 'branches', 'restore points', 'places of points', 'offsite',
-    'offsite checks', 'trials', 'restored files',
+    'offsite checks', 'trials', 'restored files', 'staging copies',
     # Deployments and restores, and all that deletes data.
     'operations', 'deployments', 'supervision', 'traffic switch', 'moved data', 'old data'))
 # The routes of the former watcher stay as they are for longer than a switch takes, unless a reboot

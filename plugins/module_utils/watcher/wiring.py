@@ -119,6 +119,11 @@ from ..deploy.supervision.shared import SharedStandings
 from ..deploy.supervision.standings import Standings
 from ..deploy.supervision.supervisor import Supervisor
 from ..deploy.supervision.way_back import WayBack
+from ..deploy.trial.api import StagingApi, TrialApi
+from ..deploy.trial.attempt import Attempts
+from ..deploy.trial.controller import Updates
+from ..deploy.trial.examiner import Examiner
+from ..deploy.trial.successor import Successors
 from ..engine.interface import Engine
 from ..errors import StoreError
 from ..failover.api import FailoverApi
@@ -253,6 +258,7 @@ from ..runner.restore.places import Places
 from ..runner.restore.present import Present
 from ..runner.restore.restorer import Restorer
 from ..runner.restore.sandbox import Sandbox
+from ..runner.restore.staging import Staging
 from ..runner.restore.switch import Switch
 from ..runner.restore.trials import Trials
 from ..runner.start_alone import StartAlone
@@ -326,6 +332,7 @@ class Watcher:
         self._build_restores()
         self._build_supervision()
         self._build_deployments()
+        self._build_trials()
         self._build_passes()
         self._build_commands()
         self._build_jobs()
@@ -739,9 +746,7 @@ class Watcher:
         self.peer_requests = PeerRequests(
             self.store, self.clock, self.peer_api, self.host, self.new_pool('requests', 4),
             self.log)
-        self.peer_pull = PeerPull(
-            self.store, self.engine, self.clock, self.transfer, self.members.hosts,
-            lambda: self.detector.backups().get(self.host, ()), self.new_id, self.settings)
+        self.peer_pull = self._new_pull()
         self.images = ImagePrefetcher(
             self.new_pool('images', 2),
             new_sender=lambda wanted: PrefetchSender(
@@ -760,6 +765,10 @@ class Watcher:
         self.blocked_nodes = BlockedNodes(
             self.store, self.members, self.netfilter, self.settings.address,
             (self.settings.storage_port, self.settings.native_port))
+
+    def _new_pull(self) -> PeerPull:
+        return PeerPull(self.store, self.engine, self.clock, self.transfer, self.members.hosts,
+                        self._backups, self.new_id, self.settings)
 
     def _new_watch(self) -> Watch:
         return Watch(
@@ -1005,9 +1014,10 @@ class Watcher:
         places = Places(
             local=self.workloads.data, engine=self.engine, journal=self.journal,
             records=self.records, transfer=self.transfer)
-        sandbox = Sandbox(
+        sandbox = self.sandbox = Sandbox(
             first_start=first_start, places=places, engine=self.engine, records=self.records,
-            workloads=self.workloads)
+            cgroups=self._outside.cgroups, free_disk=self._outside.free_disk, load=self.load.host,
+            settings=self.settings, workloads=self.workloads)
         self.former_data = FormerData(
             is_wanted=self.keeper.writer.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,
@@ -1029,11 +1039,14 @@ class Watcher:
             engine=self.engine, fetcher=self.fetcher, host=self.host, journal=self.journal,
             key=self.key, operations=self.operations, records=self.records, store=self.store)
         self.trials = Trials(
-            free_memory=lambda: self.load.host().memory_free, new_id_of=self.new_id,
-            fetcher=self.fetcher, timelines=self.timelines,
+            new_id_of=self.new_id, fetcher=self.fetcher, timelines=self.timelines,
             repository=self.keeper.repository, sandbox=sandbox, catalogue=self.catalogue,
             clock=self.clock, host=self.host, last_pass=self.last_pass, operations=self.operations,
             records=self.records, restorer=self.restorer, space=self.space, store=self.store)
+        self.staging = Staging(
+            clock=self.clock, engine=self.engine, host=self.host, lock=self.new_lock(),
+            operations=self.operations, records=self.records,
+            remove_copy=self.restorer.remove_copy, sandbox=sandbox, store=self.store)
         self.shelf = Shelf(
             trials=self.trials.results, access=self.access,
             auditor=self.auditor, keeper=self.keeper, offsite=self.offsite, settings=self.settings)
@@ -1051,7 +1064,7 @@ class Watcher:
             of_replica=partial(self.rollback.version_on, self.host), workloads=self.workloads)
         self.history = HistoryApi(
             self.new_pool('history of the page', 1), of_replicas=self.rollback.present,
-            best_host=self.arrivals.best_host, wal_logs=self.wal_logs,
+            best_host=self.arrivals.best_host, wal_logs=self.wal_logs, staging=self.staging,
             backups=Backups(
                 catalogue=self.catalogue, clock=self.clock, host=self.host, hurry=self.hurry,
                 last_pass=self.last_pass, ledger=self.ledger, new_id=self.new_id,
@@ -1091,17 +1104,45 @@ class Watcher:
             supervisions=self.supervisions, transfer=self.transfer)
 
     def _build_deployments(self) -> None:
+        self.fresh_copy = FreshCopy(
+            clock=self.clock, hurry=self.hurry, last_pass=self.last_pass,
+            pause_gate=self.pause_gate, present=self.present, settings=self.settings,
+            standby=self.standby, store=self.store, waiting=self.waiting)
         self.deployments = Deployments(
             containers=ServiceContainers(engine=self.engine, workloads=self.workloads),
-            fresh_copy=FreshCopy(
-                waiting=self.waiting,
-                hurry=self.hurry, last_pass=self.last_pass, pause_gate=self.pause_gate,
-                present=self.present, settings=self.settings, standby=self.standby,
-                store=self.store, clock=self.clock),
+            fresh_copy=self.fresh_copy,
             clock=self.clock, engine=self.engine, for_each=self.for_each, hurry=self.hurry,
             new_id=self.new_id, new_lock=self.new_lock, operations=self.operations,
             lookout=self.lookout, records=self.records, supervisor=self.supervisor,
             switch=self.traffic_switch)
+
+    def _build_trials(self) -> None:
+        self._copies: list[str] = []
+        successors = Successors(engine=self.engine, records=self.records)
+        examiner = Examiner(
+            self.new_pool('commands of trials', 4), cgroups=self._outside.cgroups, clock=self.clock,
+            engine=self.engine, first_start=self.first_start, lookout=self.lookout,
+            records=self.records, sandbox=self.sandbox, starter=self.starter)
+        self.attempts = Attempts(
+            catalogue=self.catalogue, clock=self.clock, engine=self.engine, examiner=examiner,
+            host=self.host, key=self.key, new_id=self.new_id, new_pull=self._new_pull,
+            operations=self.operations, records=self.records, restorer=self.restorer,
+            sandbox=self.sandbox, space=self.space, store=self.store, timelines=self.timelines,
+            transfer=self.transfer)
+        self.updates = Updates(
+            self._ask, backups=self._backups, clock=self.clock, engine=self.engine,
+            fresh_copy=self.fresh_copy, has_replicas=lambda name: name in self.sets.known,
+            host=self.host, key=self.key, last_pass=self.last_pass, ledger=self.ledger,
+            lookout=self.lookout, members=self.members, new_id=self.new_id,
+            operations=self.operations, records=self.records, store=self.store,
+            successors=successors, supervisor=self.supervisor, waiting=self.waiting)
+        self.trial_api = TrialApi(self._ask, self.updates, engine=self.engine, host=self.host,
+                                  records=self.records)
+        self.staging_api = StagingApi(
+            self._ask, clock=self.clock, examiner=examiner, host=self.host, key=self.key,
+            lookout=self.lookout, members=self.members, new_id=self.new_id,
+            operations=self.operations, records=self.records, restorer=self.restorer,
+            staging=self.staging, store=self.store, successors=successors)
 
     def _build_passes(self) -> None:
         listeners = (
@@ -1147,7 +1188,8 @@ class Watcher:
         self.logs = Logs(
             clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
             lookups=self.lookups, members=self.members, replicas=self.replicas,
-            transfer=self.transfer, workloads=self.workloads)
+            own_copies=self.staging.own, store=self.store, transfer=self.transfer,
+            workloads=self.workloads)
 
     def _build_jobs(self) -> None:
         rows = JobRows(self.store)
@@ -1263,6 +1305,9 @@ class Watcher:
         every(self.operations.period_s, OPERATIONS_TASK, self._run_operations)
         aside(self.deployments.period_s, DEPLOYMENTS_TASK, self.deployments.run)
         aside(10.0, 'twins', self.deployments.sweep)
+        if settings.docker_url:
+            aside(self._copies_period_s, 'room of copies', self._guard_copies)
+            aside(20.0, 'staging copies', self.staging.run)
         if settings.history_percent and settings.docker_url:
             aside(1.0, 'versions', only(self.recorder.run))
             aside(10.0, 'branches', only(self.doubts.run))
@@ -1413,7 +1458,7 @@ class Watcher:
         deployments = DeploymentApi(self.deployments, host=self.host, members=self.members,
                                     pause_gate=self.pause_gate, transfer=self.transfer)
         for both in (operations, deployments, self.supervision_api, self.logs, self.history,
-                     self.arrivals, self.notify_api):
+                     self.arrivals, self.notify_api, self.trial_api, self.staging_api):
             register(both)
             self.peer_api.register(both)
         self.api.add('history.password', self.history.password)
@@ -1425,7 +1470,8 @@ class Watcher:
         for part in (
                 self.adopt_release, self.peer_pull, self.deletion, self.preparation,
                 self.project_files, self.participant, self.shelf, self.fetcher, self.run_hosts,
-                self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover):
+                self.last_hour, self.migrations, self.replenisher, self.offsite, self.log_handover,
+                self.attempts):
             self.peer_api.register(part)
         self.peer_api.add(TRACES, self.homes.traces, {'name': str, 'volumes': list, 'paths': list})
         self.peer_api.register(SecondCopy(
@@ -1457,6 +1503,7 @@ class Watcher:
             self.recorder.problems, self.doubts.problems, self._switch.problems,
             self.drills.problems, self.keeper.problems, self.offsite.problems, self.trials.problems,
             self.auditor.problems, self.replenisher.problems, self.notifier.problems,
+            self.updates.problems,
             partial(summary.unchecked, self.last_pass, self.loop, self.engine_watch),
             TaskFailures(self.loop.failures, self.engine_watch.silent_s, self.clock).problems]
         for check in checks:
@@ -1600,6 +1647,23 @@ class Watcher:
             self.holds.before_write(name, copies, folder)
             self.keeper.expect_copy()
             self.hurry('restore points')
+
+    def _backups(self) -> tuple[str, ...]:
+        return tuple(self.detector.backups().get(self.host, ()))
+
+    def _ask(self, to: str, method: str, /, **params: object) -> object:
+        if to == self.host:
+            return self.peer_api.call(method, **params)
+        return self.transfer.call(self.members.row(to), method, **params)
+
+    def _guard_copies(self) -> None:
+        self.attempts.end_orphans()
+        self._copies = self.restorer.copies()
+        if self._copies:
+            self.sandbox.protect_host(self._copies)
+
+    def _copies_period_s(self) -> float:
+        return 1.0 if self._copies or self.operations.claims(READING_POINTS) else 20.0
 
     def _run_operations(self) -> None:
         self.restorer.resume()

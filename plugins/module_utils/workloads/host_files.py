@@ -20,7 +20,7 @@ from ..names import NOT_DATA
 from ..lib.files import archive as archives, container_view, mount_table
 from ..lib.files.archive import digest_of
 from ..lib.files.changes import has_changes
-from ..lib.files.databases import database_in, has_database
+from ..lib.files.databases import database_in, databases_in, has_database
 from ..lib.files.data_files import DataFiles
 from ..lib.files.disk import room, sync
 from ..lib.files.folders import create_folders, make_parents, permissions
@@ -271,6 +271,7 @@ class HostFiles(DataFiles):
             raise FilesError('%s cannot be created: %s' % (path, exc), 'Check the path and the space on its disk.') from exc
 
     database_in = staticmethod(database_in)
+    databases_in = staticmethod(databases_in)
     can_snapshot = staticmethod(can_snapshot)
     snapshot = staticmethod(snapshot)
     identity = staticmethod(identity)

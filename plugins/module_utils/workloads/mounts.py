@@ -231,6 +231,15 @@ def _reason_against(path, host_files):
     return ''
 
 
+def can_be_packed(path, data, host_files):
+    """Whether a path that no container mounts yet would be configuration. :param data: the paths of all data."""
+    if is_below(path, _OF_THE_HOST) or host_files.network_storage(path) or host_files.storage_below(path):
+        return False
+    if host_files.kind(path) == SPECIAL or is_wide(path) or is_wide(host_files.real(path)):
+        return False
+    return sum(map(host_files.size, without(path, data, host_files))) <= LIMIT
+
+
 def without(path, data, host_files):
     """The path, or those below it that are not part of the data."""
     if path in data or is_below(path, data):

@@ -27,9 +27,12 @@ def _wanted_mounts(container: Request) -> Iterator[Request]:
 
 
 def relocated_mounts(request: Request, container: Request,
-                     source_of: Callable[[Data | None, str], str]) -> Iterator[Request]:
+                     source_of: Callable[[Data | None, str], str],
+                     new_volume: Callable[[str], str] | None = None) -> Iterator[Request]:
     """:param source_of: returns what to mount for a path below Data, or for another path of the
         host with None; '' to leave it out.
+    :param new_volume: names the empty volume for a named one that is no Data. By default, each
+        container gets an anonymous one.
     """
     data = (*data_in(request), *project_in(request))
     devices = {each['Name']: (each['DriverOpts'] or {}).get('device', '')
@@ -57,4 +60,5 @@ def relocated_mounts(request: Request, container: Request,
         elif mount['Type'] == 'tmpfs':
             yield mount
         elif mount['Type'] == 'volume':
-            yield {'Type': 'volume', 'Target': target}
+            yield {'Type': 'volume', 'Target': target,
+                   **({'Source': new_volume(source)} if new_volume and source else {})}

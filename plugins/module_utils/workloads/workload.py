@@ -29,6 +29,8 @@ from ..names import (
     LABEL_STANDBY_AFTER,
     LABEL_STANDBY_BEFORE,
     LABEL_STANDBY_FAILOVER,
+    LABEL_TRY,
+    LABEL_TRY_TIMEOUT,
     LABEL_VOLUMES,
     LABEL_WAL,
     LABEL_WAL_KEEP,
@@ -41,7 +43,7 @@ from ..names import (
 
 # Labels that concern a single container. All others of ringfleet concern the whole workload.
 _OF_CONTAINERS = (LABEL_LOG_ERRORS, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_VOLUMES, LABEL_DOCKER, LABEL_STANDBY_BEFORE, LABEL_STANDBY_AFTER,
-                  LABEL_WAL, LABEL_WAL_KEEP, LABEL_MESH_CLIENTS)
+                  LABEL_WAL, LABEL_WAL_KEEP, LABEL_MESH_CLIENTS, LABEL_TRY, LABEL_TRY_TIMEOUT)
 # If a container of the project has one of these labels set, it applies to all of them.
 _ANY = (LABEL_MANAGED, LABEL_EXCLUSIVE)
 # Only in these does letter case matter.

@@ -186,6 +186,10 @@ fleet_playbook_variables:
       type: list
       elements: str
       description: projects to deploy even if that undoes a rollback or an edit on their host, or begins with empty data (default none)
+    ringfleet_trial:
+      type: str
+      choices: [required, only, again, if-possible, never, ""]
+      description: "whether to deploy to a copy first (default: as the key trial of each project says)"
     ringfleet_refresh:
       type: bool
       description: pull all images again, and build on the newest base images (default false)

@@ -29,6 +29,7 @@
         include: "{{ maintenance_project.include if 'include' in maintenance_project else omit }}"
         profiles: "{{ maintenance_project.profiles if 'profiles' in maintenance_project else omit }}"
         refresh: "{{ ringfleet_refresh | default(omit) }}"
+        trial: "{{ ringfleet_trial if ringfleet_trial | default('') else maintenance_project.trial if 'trial' in maintenance_project else omit }}"
         force: "{{ item in maintenance_forced }}"
       loop: "{{ maintenance_chosen or ringfleet_projects | list }}"
       when: inventory_hostname == maintenance_owners.get(item, fleet_speaker)

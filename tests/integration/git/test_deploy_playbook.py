@@ -9,9 +9,9 @@ import shutil
 
 import pytest
 from gates.part import ROOT
-from lab import packages
 
 from integration.fleet import IMAGE, sh
+from integration.registry import REGISTRY, TOKEN, registry
 from integration.repository import Repository, remove
 
 
@@ -96,27 +96,13 @@ def test_a_new_project_goes_to_its_volume(fleet, site, name):
     assert fleet.row(name)["owner"] == fleet[2].name
 
 
-REGISTRY, TOKEN = "localhost:18471", "to$ken: of ci"
-TOKEN_BCRYPT = "$2y$05$abcdefghijklmnopqrstuuzsf1fWlo13cZnCm61gLRJVEw3ezcwZK"
-
-
 @pytest.fixture
 def private_image(fleet, tmp_path, name):
-    """An image that only Debian's registry on the third host has. It wants a login."""
-    host, folder, image = fleet[3], f"/opt/registry-{name}", f"{REGISTRY}/{name}:1"
-    [package] = packages.download("bookworm", ("docker-registry",), tmp_path / "apt")
-    sh("dpkg-deb", "-x", str(package), str(tmp_path / "registry"))
-    (tmp_path / "registry/logins").write_text(f"ci:{TOKEN_BCRYPT}\n")
-    (tmp_path / "registry/config.yml").write_text(json.dumps({
-        "version": "0.1", "storage": {"filesystem": {"rootdirectory": f"{folder}/data"}}, "http": {"addr": REGISTRY},
-        "auth": {"htpasswd": {"realm": "lab", "path": f"{folder}/logins"}}}))
-    sh("docker", "cp", str(tmp_path / "registry"), f"{host.name}:{folder}")
-    host.sh("systemd-run", f"--unit=registry-{name}", f"{folder}/usr/bin/docker-registry", "serve", f"{folder}/config.yml")
-    login = ("docker", "--config", folder, "login", "-u", "ci", "-p", TOKEN, REGISTRY)
-    fleet.until(lambda: "Succeeded" in host.sh(*login, check=False), "the registry")
-    host.sh("sh", "-c", f"docker tag {IMAGE} {image} && docker --config {folder} push -q {image} && docker rmi {image}")
-    yield image
-    host.sh("sh", "-c", f"systemctl stop registry-{name}; rm -r {folder}; docker rmi -f {image}")
+    """An image that only the registry on the third host has."""
+    with registry(fleet, fleet[3], tmp_path, name) as push:
+        push(IMAGE, image := f"{REGISTRY}/{name}:1")
+        yield image
+    fleet[3].docker("rmi", "-f", image, check=False)
 
 
 def test_a_login_and_secrets_come_from_a_vault_and_the_login_is_not_kept(fleet, private_image, site, name):

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import hashlib
 import json
 import os
 import uuid
@@ -15,6 +14,7 @@ from typing import Any
 
 from ...errors import EngineError
 from ..deploy.docker import Config
+from ..deploy.images import digest_of
 from .programs import Programs
 
 # A copy of the source is so deep in its temporary folder that builds may name folders above it.
@@ -24,14 +24,9 @@ SECRETS = 'secrets'
 
 
 def tag_of(name: str, layers: Sequence[str], options: Mapping[str, Any]) -> str:
-    """The name of an image with a digest in its tag. Its id would differ between equal builds,
-    and its layers would not show another CMD.
-    """
-    # The classic builder notes the image and the container of its last step.
-    options = {key: each for key, each in options.items()
-               if each and key not in ('Hostname', 'Image')}
-    digest = hashlib.sha256(json.dumps([layers, options], sort_keys=True).encode()).hexdigest()[:12]
-    return '%s%s%s' % (name, '-' if ':' in name.rpartition('/')[2] else ':', digest)
+    """The name of an image with the digest of its content in its tag."""
+    return '%s%s%s' % (name, '-' if ':' in name.rpartition('/')[2] else ':',
+                       digest_of(layers, options))
 
 
 @contextlib.contextmanager

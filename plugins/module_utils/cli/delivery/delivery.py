@@ -34,6 +34,7 @@ from .request import NEVER, Answer, Request
 from .rollout import Rollout
 from .selection import Selection, select
 from .stage import Stage, variables_of
+from .trial import TriedDelivery
 
 _PULLED_ONCE = ('', 'build', 'if_not_present', 'missing', 'never')
 
@@ -43,7 +44,8 @@ class Delivery:
 
     def __init__(self, request: Request, home: Mapping[str, Any], former: Manifest, stage: Stage,
                  containers: Sequence[Container], *, client: Client, commands: Commands,
-                 hidden: Secrets, programs: Programs) -> None:
+                 hidden: Secrets, programs: Programs, trial: TriedDelivery | None = None) -> None:
+        self._trial = trial
         self._request = request
         self._home = home
         self._former = former
@@ -86,7 +88,8 @@ class Delivery:
         found = self._plan(wanted, text, selection.data, is_supplied)
         lacking = [path for path in found.write if path not in request.contents]
         is_current = not found.changes and text.encode() == self._folder.read(OVERRIDE)
-        is_idle = is_current and not found.objections and not self._followed(stage.config)
+        is_idle = is_current and not (
+            found.objections or self._trial or self._followed(stage.config))
         answer = Answer(
             self._home['host'], False, is_idle, found.changes, found.summary(),
             services=[name for name, change in found.services.items() if change],
@@ -104,9 +107,11 @@ class Delivery:
                 request.name, answer.host, found))
         if not (request.check or is_current):
             Rollout(request, self._home, self._former, stage.config, self._containers,
-                    client=self._client, commands=self._commands,
-                    programs=self._programs).run(wanted, text, found)
-        return answer
+                    client=self._client, commands=self._commands, programs=self._programs,
+                    trial=self._trial).run(wanted, text, found)
+        elif self._trial:
+            self._trial.settle()
+        return self._trial.with_result(answer) if self._trial else answer
 
     def _variables(self) -> dict[str, str]:
         values = variables_of(self._programs, self._stage.folder)
@@ -149,12 +154,13 @@ class Delivery:
                 files[path] != wanted.files[path] for path in request.definitions):
             present, marks = self._present(wanted)
         pulled = self._followed(config) if is_supplied and not request.check else set()
-        if pulled:
+        tried = self._trial.begin(config, pulled) if self._trial and is_supplied else set()
+        if pulled and not self._trial:
             self._programs.docker('compose', 'pull', '--quiet', '--policy=always', *pulled,
                                   folder=self._stage.folder)
         ids = self._images.ids({image_of(config, name) for name in config['services']})
         stale = {name for each in containers if (name := service_of(each)) in config['services']
-                 if ids.get(image_of(config, name), each['Image']) != each['Image']}
+                 if ids.get(image_of(config, name), each['Image']) != each['Image']} | tried
         jobs = {name for each in config['services'].values()
                 for name, one in each.get('depends_on', {}).items()
                 if one.get('condition') == COMPLETED}

@@ -38,6 +38,7 @@ from .override import mounted
 from .programs import Programs
 from .request import ABSENT, FORMAT, PRESENT, Answer, Request, answer_in, framed
 from .stage import Stage
+from .trial import TriedDelivery
 
 _PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin'
 # The watcher asks all hosts about a new project.
@@ -101,8 +102,10 @@ def _answer(request: Request, upload: IO[bytes] | None, hidden: Secrets,
     commands = Commands(request, client, programs)
     if stage is None:
         return _end(request, home['host'], commands)
+    trial = TriedDelivery(request, home['host'], stage.folder, client=client, programs=programs,
+                          stack=stack) if request.trial and not request.check else None
     return Delivery(request, home, former, stage, commands.containers(), client=client,
-                    commands=commands, hidden=hidden, programs=programs).answer(upload)
+                    commands=commands, hidden=hidden, programs=programs, trial=trial).answer(upload)
 
 
 def _home(client: Client, request: Request, stage: Stage | None) -> Home:

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...lib.texts import listed
+from ...rpc.deployment import scale_of
 from ...rpc.delivery import DONE, FILE, VARIABLES, Manifest, Record
-from ..deploy.changes import scale_of
 from ..deploy.docker import Config
 
 NEW, NEW_IMAGE, RECREATED, STARTS, REMOVED = (

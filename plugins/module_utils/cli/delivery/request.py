@@ -18,7 +18,7 @@ from ...errors import from_data
 from ...from_dict import FromDict
 
 # Raise it if a host of another version would misread a Request.
-FORMAT = 1
+FORMAT = 2
 PRESENT, STOPPED, ABSENT = STATES = 'present', 'stopped', 'absent'
 CONTROLLER, HOST, NEVER = BUILDERS = 'controller', 'host', 'never'
 SECRET_MODE = 0o600
@@ -60,6 +60,8 @@ class Request(FromDict):
     pulled: Sequence[str] = ()
     # The host to which another one has passed the request.
     host: str = ''
+    # One of rpc.trial.MODES, or ''.
+    trial: str = ''
 
 
 @dataclass(frozen=True)

@@ -22,6 +22,7 @@ from .images import HostImages
 from .plan import REMOVED, Plan
 from .programs import Programs
 from .request import SECRET_MODE, Request
+from .trial import TriedDelivery
 
 _ADOPTION_S, _MOST_TAGS = 120, 60
 
@@ -31,7 +32,8 @@ class Rollout:
 
     def __init__(self, request: Request, home: Mapping[str, Any], former: Manifest, config: Config,
                  containers: Sequence[Container], *, client: Client, commands: Commands,
-                 programs: Programs) -> None:
+                 programs: Programs, trial: TriedDelivery | None) -> None:
+        self._trial = trial
         self._request = request
         self._home = home
         self._former = former
@@ -50,6 +52,11 @@ class Rollout:
         record = replace(self._record, parts=wanted.parts, outcome='', tags=tags[:_MOST_TAGS],
                          folder=request.folder)
         with self._commands.in_place(self._home['host']):
+            if self._trial and self._record.parts:
+                # So that a later delivery removes the images of a version that fails.
+                self._remember(replace(self._record, tags=record.tags))
+            if self._trial and not self._trial.allows(found):
+                return
             self._remember(record if found.runs_compose else self._record)
             self._write(wanted, text, found)
             try:
@@ -90,7 +97,8 @@ class Rollout:
                               aside=whole(aside))
 
     def _start(self, found: Plan) -> None:
-        self._commands.compose('up', '--detach', '--remove-orphans', '--no-build')
+        self._commands.compose('up', '--detach', '--remove-orphans', '--no-build',
+                               *['--pull=never'] * bool(self._trial))
         self._commands.remove([name for name, each in found.services.items() if each == REMOVED])
         # A container of a failed deployment must prove itself, even if Compose leaves it alone.
         is_supervised = self._home['is_watched'] and not found.is_retry

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from ...rpc.deployment import ALWAYS, AUTO, NEVER
+from ...rpc.trial import REQUIRED
 
 _SHORT = {'d': '--detach', 'h': '--help', 't': '--timeout', 'V': '--renew-anon-volumes',
           'w': '--watch', 'y': '--yes'}
@@ -16,6 +17,7 @@ _WITH_VALUE = frozenset(('--attach', '--exit-code-from', '--no-attach', '--pull'
                          '--timeout', '--wait-timeout'))
 _FALSE = ('0', 'f', 'false')
 # Options of ringfleet, which Compose must not see.
+_TRY = '--try'
 COPY_OPTIONS = {'--copy': ALWAYS, '--no-copy': NEVER}
 
 
@@ -42,6 +44,11 @@ class Arguments:
         return chosen[-1] if chosen else AUTO
 
     @property
+    def trial(self) -> str:
+        """The mode that --try asks for, or ''."""
+        return self.value(_TRY) or REQUIRED if self.only(_TRY) else ''
+
+    @property
     def scales(self) -> dict[str, str]:
         """{service: the number of --scale, as it was typed}."""
         return dict((value or '').partition('=')[::2] for name, value in self.options
@@ -58,7 +65,7 @@ class Arguments:
 
     def without(self, *names: str) -> list[str]:
         """The words of all other options of Compose."""
-        return self.only(*(dict(self.options).keys() - {*names, *COPY_OPTIONS}))
+        return self.only(*(dict(self.options).keys() - {*names, *COPY_OPTIONS, _TRY}))
 
 
 def parse(words: Sequence[str]) -> Arguments:

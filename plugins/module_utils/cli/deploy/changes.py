@@ -76,11 +76,6 @@ def restarted_with(services: Config, names: Collection[str]) -> set[str]:
                       for name in services}, names)
 
 
-def scale_of(service: Config) -> int:
-    """The number of containers that the Compose files give a service."""
-    return int(service.get('scale', service.get('deploy', {}).get('replicas', 1)))
-
-
 def existing(docker: Docker, project: str) -> dict[str, str]:
     """{name of a container: its service}, running or not."""
     listed = docker.ask(

@@ -164,7 +164,7 @@ class DeployCommand:
 
     def _is_wanted(self, name: str) -> bool:
         """Whether a service is to have a container."""
-        scale = changes.scale_of(self._whole['services'][name])
+        scale = protocol.scale_of(self._whole['services'][name])
         return bool(int(self._arguments.scales.get(name, scale)))
 
     def _awaited(self, condition: str) -> dict[str, bool]:

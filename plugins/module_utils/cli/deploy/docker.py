@@ -9,9 +9,11 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import IO, Any
 
+from ...errors import EngineError
+from ...lib.compose_output import parsed, printed
 from ..child import execute, run_child
 from ..compose_project import COMPOSE
 from ..compose_words import Words
@@ -35,9 +37,9 @@ class Docker:
 
     def __init__(self, words: Words, folder: str, environment: Mapping[str, str]) -> None:
         self._words = words
-        self._folder = folder
+        self.folder = folder
         # "build" adds attestations where "up" does not, and they give each build another id.
-        self._environment = {'BUILDX_NO_DEFAULT_ATTESTATIONS': '1', **environment}
+        self.environment = {'BUILDX_NO_DEFAULT_ATTESTATIONS': '1', **environment}
         self.inherited: tuple[int, ...] = ()
 
     def compose(self, *words: str) -> None:
@@ -56,12 +58,23 @@ class Docker:
     def accepts(self, config: Config) -> bool:
         """Whether Compose can read a Config. It cannot read all that it prints."""
         return not subprocess.run(
-            [*self._compose_for(config), 'config', '--quiet'], env=self._environment, check=False,
+            [*self._compose_for(config), 'config', '--quiet'], env=self.environment, check=False,
             input=json.dumps(config, ensure_ascii=False).encode(), capture_output=True).returncode
+
+    def values_of(self, variables: Sequence[str]) -> dict[str, str]:
+        """Those of some variables, as Compose reads them. :raises EngineError: it cannot."""
+        probe = {'name': 'probe', 'services': {'probe': {'image': 'x', 'environment': variables}}}
+        done = printed(lambda form: subprocess.run(
+            [*self._compose_for(probe), 'config', form], env=self.environment, check=False,
+            input=json.dumps(probe).encode(), capture_output=True))
+        if done.returncode:
+            raise EngineError('Compose cannot read the variables of the project')
+        found = parsed(done.stdout)['services']['probe'].get('environment', {})
+        return {name: each.replace('$$', '$') for name, each in found.items() if each is not None}
 
     def _compose_for(self, config: Config) -> list[str]:
         return [*COMPOSE, '--file=-', '--project-name=%s' % config['name'],
-                '--project-directory=%s' % self._folder,
+                '--project-directory=%s' % self.folder,
                 *('--env-file=%s' % each for each in self._words.all('--env-file'))]
 
     def ask_compose(self, *words: str) -> subprocess.CompletedProcess[str]:
@@ -73,7 +86,7 @@ class Docker:
     def ask(self, *words: str) -> subprocess.CompletedProcess[str]:
         """Run the Docker command for its output."""
         return subprocess.run(
-            [COMPOSE[0], *words], env=self._environment, capture_output=True, check=False,
+            [COMPOSE[0], *words], env=self.environment, capture_output=True, check=False,
             stdin=None if self._reads_input else subprocess.DEVNULL,
             encoding='utf-8', errors='replace')
 
@@ -92,7 +105,7 @@ class Docker:
                 os.dup2(stdin.fileno(), 0)
             for each in self.inherited:
                 os.set_inheritable(each, True)
-            execute(command, self._environment)
+            execute(command, self.environment)
 
         status, received = run_child(become)
         if status or received:

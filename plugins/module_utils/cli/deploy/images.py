@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import os
 import re
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
 
 from ..compose_words import Words
 from .arguments import Arguments
@@ -27,11 +30,19 @@ def image_of(config: Config, service: str) -> str:
     return str(config['services'][service].get('image') or default)
 
 
-def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
-    """Returns the options that replace --build and --pull, so that "up" does not repeat the work.
-
-    :param config: of the selected services. :raises ComposeEnded: a pull or a build has failed.
+def digest_of(layers: Sequence[str], options: Mapping[str, Any]) -> str:
+    """A digest of an image's content. Its id would differ between equal builds and between image
+    stores, and its layers would not show another CMD.
     """
+    # The classic builder notes the image and the container of its last step.
+    options = {key: each for key, each in options.items()
+               if each and key not in ('Hostname', 'Image')}
+    return hashlib.sha256(json.dumps([layers, options], sort_keys=True).encode()).hexdigest()[:12]
+
+
+def due(docker: Docker, config: Config,
+        arguments: Arguments) -> tuple[list[str], dict[str, str], list[str]]:
+    """(the services that "up" would pull, {service: its pull policy}, those without an image)."""
     services = {name: each for name, each in config['services'].items() if 'provider' not in each}
     policies = {name: 'build' if 'build' in each and arguments.has('--build') else (
         arguments.value('--pull') or each.get('pull_policy', ''))
@@ -44,6 +55,16 @@ def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
     buildable = {image_of(config, name) for name in services if 'build' in services[name]}
     pulled = [name for name in pulled
               if 'build' in services[name] or image_of(config, name) not in buildable]
+    return pulled, policies, missing
+
+
+def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
+    """Returns the options that replace --build and --pull, so that "up" does not repeat the work.
+
+    :param config: of the selected services. :raises ComposeEnded: a pull or a build has failed.
+    """
+    pulled, policies, missing = due(docker, config, arguments)
+    services = {name: config['services'][name] for name in policies}
     quiet = ['--quiet'] if arguments.has('--quiet-pull') else []
     policy = ['--policy=always'] if arguments.value('--pull') else []
     if required := [name for name in pulled if 'build' not in services[name]]:
@@ -55,7 +76,7 @@ def provide(docker: Docker, config: Config, arguments: Arguments) -> list[str]:
              if 'build' in each and not arguments.has('--no-build')
              if name in missing or policies[name] == 'build']
     if built:
-        _build(docker, config, built, ['--quiet'] if arguments.has('--quiet-build') else [])
+        build(docker, config, built, ['--quiet'] if arguments.has('--quiet-build') else [])
     if not built and not pulled:
         return arguments.only('--pull')
     # "missing" still brings the images of hooks, but would overrule "never".
@@ -103,16 +124,18 @@ def _missing(docker: Docker, config: Config, services: Collection[str]) -> list[
     return [name for name in services if lacks(name)] if services and lacks(*services) else []
 
 
-def _build(docker: Docker, config: Config, names: list[str], options: list[str]) -> None:
+def build(docker: Docker, config: Config, names: list[str], options: list[str],
+          instead: Mapping[str, str] | None = None) -> None:
+    """Build the images of some services. :param instead: {service: the only name for its image}."""
     # With --no-deps, other keys would name services that are left out.
-    services = {name: {'image': image_of(config, name), **{
+    services = {name: {'image': (instead or {}).get(name) or image_of(config, name), **{
         key: each[key] for key in ('build', 'platform') if key in each}}
         for name, each in config['services'].items()}
-    several = [name for name in names if services[name]['build'].get('platforms')]
-    if not several:
+    if not instead and not any(services[name]['build'].get('platforms') for name in names):
         docker.compose('build', *options, *names)
         return
-    # "up" builds for one platform, "build" for all of them.
-    for name in several:
-        services[name] = {**services[name], 'build': {**services[name]['build'], 'platforms': []}}
+    for each in services.values():
+        if 'build' in each:
+            # "up" builds for one platform, "build" for all of them.
+            each['build'] = {**each['build'], 'platforms': [], **({'tags': []} if instead else {})}
     docker.compose_config({**config, 'services': services}, 'build', *options, *names)

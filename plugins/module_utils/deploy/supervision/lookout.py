@@ -108,11 +108,12 @@ class Lookout:
 
     def watch(self, containers: Mapping[str, Sequence[str]], before: Baseline,
               policies: Mapping[str, UpdatePolicy],
-              note_steady: Callable[[bool], None] | None = None) -> Steps[Failure | None]:
+              note_steady: Callable[[bool], None] | None = None,
+              step: str = '') -> Steps[Failure | None]:
         """Wait until containers are ready, and their ``monitor_s`` is over. The failure of a
         service with ``continue`` is returned only after all others have passed.
 
-        :param note_steady: learns whether all have been ready for a minute.
+        :param note_steady: learns whether all have been ready for a minute. :param step: its name.
         """
         tolerant = [name for name, each in policies.items() if each.failure_action == CONTINUE]
         tolerated = None
@@ -120,7 +121,7 @@ class Lookout:
             ident: Candidate(service, policies[service].monitor_s if service in policies else 0.0,
                              self._clock.monotonic())
             for service in sorted(containers) for ident in containers[service]}
-        yield Progress('watching the new version of %s' % listed(sorted(containers)), True)
+        yield Progress(step or 'watching the new version of %s' % listed(sorted(containers)), True)
         while True:
             try:
                 failure = self._judge(candidates, before)

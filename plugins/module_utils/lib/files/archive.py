@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import hashlib
 import io
 import os
 import tarfile
 import zlib
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 
 from .moved_note import LONGEST, digest
@@ -33,6 +34,37 @@ def pack(paths: Iterable[str]) -> bytes:
             with contextlib.suppress(FileNotFoundError):
                 archive.add(path, recursive=False, filter=_numeric)
     return zlib.compress(found.getvalue(), 9)
+
+
+def of_contents(files: Mapping[str, tuple[bytes, int, int, int]]) -> bytes:
+    """An archive of {path: (content, mode, user id, group id)}."""
+    found = io.BytesIO()
+    with tarfile.open(fileobj=found, mode='w', format=tarfile.PAX_FORMAT) as archive:
+        for path, (data, *access) in sorted(files.items()):
+            member = tarfile.TarInfo(path.lstrip('/'))
+            member.size, member.mode, member.uid, member.gid = len(data), *access
+            archive.addfile(member, io.BytesIO(data))
+    return zlib.compress(found.getvalue())
+
+
+def overlaid(base: bytes, top: bytes, gone: Collection[str]) -> bytes:
+    """One archive of two, which may be empty. :param gone: paths that only ``top`` may have."""
+    found, members = io.BytesIO(), {}
+    with contextlib.ExitStack() as stack:
+        for part, skipped in ((base, tuple(each + '/' for each in gone)), (top, ())):
+            source = stack.enter_context(opened(part)) if part else None
+            members.update({each.name: (each, source) for each in source
+                            if not ('/%s/' % each.name).startswith(skipped)} if source else {})
+        with tarfile.open(fileobj=found, mode='w', format=tarfile.PAX_FORMAT) as archive:
+            for _name, (member, source) in sorted(members.items()):
+                stream = source.extractfile(member) if member.isreg() or member.islnk() else None
+                data = stream.read() if stream else b''
+                if member.islnk():
+                    # Its other name may be gone.
+                    member = copy.copy(member)
+                    member.type, member.size, member.linkname = tarfile.REGTYPE, len(data), ''
+                archive.addfile(member, io.BytesIO(data) if stream else None)
+    return zlib.compress(found.getvalue())
 
 
 def opened(archive: bytes) -> tarfile.TarFile:

@@ -40,6 +40,7 @@ class DataFiles:
     entries = staticmethod(tree.entries)
     exists = staticmethod(os.path.lexists)
     is_in_memory = staticmethod(is_in_memory)
+    overlaid = staticmethod(archives.overlaid)
     restored_file = staticmethod(restored_file)
     roots = staticmethod(archives.roots)
     source_digest = staticmethod(source_digest)

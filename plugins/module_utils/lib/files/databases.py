@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import islice
 
@@ -24,7 +24,12 @@ _MOST_ENTRIES, _MOST_IN_A_FOLDER = 10_000, 500
 
 
 def database_in(folder: str, since_ns: int) -> str:
-    """The path of a database file in a writable layer, or ''. Searches the top folders first.
+    """The first of ``databases_in``, or ''."""
+    return next(databases_in(folder, since_ns), '')
+
+
+def databases_in(folder: str, since_ns: int) -> Iterator[str]:
+    """The paths of database files in a writable layer or a volume. Searches the top folders first.
 
     Follows no links, because their targets are paths inside the container.
 
@@ -39,8 +44,7 @@ def database_in(folder: str, since_ns: int) -> str:
                 if each.is_dir(follow_symlinks=False) and each.name not in DISPOSABLE:
                     folders.append(each.path)
                 elif each.is_file(follow_symlinks=False) and _is_written_database(each, since_ns):
-                    return each.path
-    return ''
+                    yield each.path
 
 
 def _is_written_database(entry: os.DirEntry[str], since_ns: int) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Sequence
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import Any
 
 from ...cluster.host_states import DOWN, NORMAL
@@ -17,6 +17,7 @@ from ...cluster.membership import Membership
 from ...cluster.missed_writes import MissedWrites, missed_writes
 from ...cluster.scheduler.placement_labels import replaces
 from ...cluster.spec_store import Spec, kept
+from ...cluster.staging_copies import StagingCopy, staging_copies
 from ...cluster.standby_copies import keep_newest
 from ...data.history.access import Access
 from ...data.history.branches import Branch, branch_of, can_replace
@@ -63,8 +64,10 @@ from . import choice
 from .backups import Backups, shown_point
 from .exact import for_exact, ranges
 from .lost_owner import is_lost
+from .part import part_of
 from .present import Present
 from .restorer import Restorer
+from .staging import Staging
 from .trials import Trials, copy_name
 
 _RECENT_S = 30.0
@@ -85,7 +88,9 @@ class HistoryApi:
                  restorer: Restorer, settings: Settings, backups: Backups, store: Store,
                  transfer: SshTransfer, trials: Trials, present: Present,
                  best_host: Callable[[str], str], for_each: ForEach,
-                 timelines: Timelines, waiting: Waiting, wal_logs: FleetLogs) -> None:
+                 timelines: Timelines, waiting: Waiting, wal_logs: FleetLogs,
+                 staging: Staging) -> None:
+        self._staging = staging
         self._timelines = timelines
         self._waiting = waiting
         self._wal_logs = wal_logs
@@ -282,7 +287,8 @@ class HistoryApi:
 
     @query('history.plan')
     def plan(self, name: str, to: str = '', rollback: bool = False, with_data: bool = False,
-             in_place: bool = True, exact: bool = False) -> Answer:
+             in_place: bool = True, exact: bool = False,
+             only: list = (), insists: bool = False) -> Answer:  # type: ignore[type-arg,assignment]
         """What a restore or rollback would do. ``present``: the images that run now, or ''.
 
         ``lost_s``: how long before now, or before the deployment, its data was copied.
@@ -290,7 +296,7 @@ class HistoryApi:
         was taken, or 0. ``health``, ``passed_over`` and ``other``: as in choice.Choice.
         ``until_ms``: the wall-clock millisecond of an ``exact`` restore, or 0.
         ``log_end_text``: the time that a log would reach if it were exact, or ''.
-        ``lost_host``: its host if that is down, or ''.
+        ``lost_host``: its host if that is down, or ''. ``part``: the Part of the services ``only``.
         """
         now = self._clock.wall()
         history = self._catalogue.read_for(_checked(name), to, now, self._clock.zone())
@@ -324,7 +330,14 @@ class HistoryApi:
         offered = copy if not rollback and choice.fits(copy, point, to, now,
                                                        self._clock.zone()) else None
         unused = self._ranges([point]) if in_place and not until else []
-        return {'name': name, 'now_at': now,
+        part = {}
+        if only:
+            if not in_place or lost or not (row.owner and spec and head):
+                raise HistoryError('Only an application that has a living host can get a part of '
+                                   'its data back, and only in place', 'Leave out --only.')
+            part = {'only': only, 'insists': insists,
+                    'part': asdict(part_of(spec.request, only, point, head, insists))}
+        return {'name': name, 'now_at': now, **part,
                 'point': dict(shown_point(point, history), version=version.version,
                               may_lack_write=_may_lack_write(point, missed_writes(self._store))),
                 'to_means': meaning_of(to, now, self._clock.zone()), 'former_host': point.host,
@@ -401,14 +414,19 @@ class HistoryApi:
     @method('history.restore')
     def restore(self, name: str, point: str, host: str, version: str = '', copy: str = '',
                 folder: str = '', is_trial: bool = False, check: bool = False,
-                rollback: bool = False, until: int = 0) -> Answer:
+                rollback: bool = False, until: int = 0, for_s: int = 0, way_in: str = '',
+                only: list = (),  # type: ignore[type-arg,assignment]
+                insists: bool = False) -> Answer:
         """Begin what ``plan`` has answered: in place, under the name ``copy``, into a ``folder``,
         or as a trial. Returns ``host`` and ``id`` of the operation, which ``rollback`` names.
+
+        :param for_s: how long the copy stays. :param way_in: its service and port, as in "web:80".
         """
         if host != self._host:
             return self._ask(host, 'history.restore', name=name, point=point, host=host,
                              version=version, copy=copy, folder=folder, is_trial=is_trial,
-                             check=check, rollback=rollback, until=until)
+                             check=check, rollback=rollback, until=until, for_s=for_s,
+                             way_in=way_in, only=list(only), insists=insists)
         if bool(copy) + bool(folder) + is_trial > 1:
             raise HistoryError('A restore cannot be a copy, a folder and a trial at once',
                                'Choose one of them.')
@@ -420,8 +438,9 @@ class HistoryApi:
         ident, name, restorer = self._new_id(), _checked(name), self._restorer
         steps: Steps[str | Ending]
         if copy:
-            restorer.check_copy(copy)
-            kind, claim, steps = record.RESTORE_AS, copy, restorer.beside(name, point, copy, until)
+            restorer.check_copy(copy, staging_copies(self._store, self._members.hosts()))
+            wanted = StagingCopy(copy, name, host, 0, 0, *_way_in(way_in))
+            kind, claim, steps = record.RESTORE_AS, copy, self._staged(wanted, point, until, for_s)
         elif folder:
             restorer.check_folder(folder)
             kind, claim, steps = record.RESTORE_INTO, folder, restorer.into(name, point, folder)
@@ -431,12 +450,32 @@ class HistoryApi:
             restorer.resume()
             self._operations.check_free(name)
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
-            steps = self._recorded(name, restorer.in_place(ident, name, point, version, until,
-                                                           rollback))
+            steps = self._recorded(
+                name, restorer.part(ident, name, point, only, insists, until) if only else
+                restorer.in_place(ident, name, point, version, until, rollback))
         if not check:
             self._operations.start(Operation(ident, kind, name, can_cancel=True), steps, claim,
                                    copy=copy, folder=folder)
         return {'host': host, 'id': ident}
+
+    def _staged(self, copy: StagingCopy, point: str, until: int, for_s: int) -> Steps[str]:
+        def added() -> StagingCopy:
+            ends_at = for_s and self._clock.wall() + for_s * 1000
+            return self._staging.add(replace(copy, until=ends_at))
+
+        # First, so that it has an end even if this watcher is killed.
+        copy = yield from self._waiting.result(added)
+        text = yield from self._restorer.beside(copy.original, point, copy.name, until,
+                                                copy.service)
+        copy = yield from self._waiting.result(added)
+        lines = [text, 'To remove it with its data: ringfleet destroy %s' % copy.name]
+        if copy.until:
+            lines.append('It is removed at %s.' % time_of(copy.until))
+        if copy.service:
+            lines.append('%s.' % copy.trouble if copy.trouble else (
+                '%s is open to all users of %s. From your machine: ssh -L 8080:127.0.0.1:%d %s' % (
+                    copy.service, copy.host, copy.port, self._members.row(copy.host).address)))
+        return '\n'.join(lines)
 
     def _resume(self, operation: Operation, state: State) -> Steps[Ending]:
         return self._recorded(operation.subject, self._restorer.resume_in_place(operation, state))
@@ -462,6 +501,13 @@ class HistoryApi:
 
 def _checked(name: str) -> str:
     return str(application_of(check_workload_name(name)))
+
+
+def _way_in(text: str) -> tuple[str, int]:
+    service, _colon, port = text.rpartition(':')
+    if text and not (service and port.isdecimal() and 0 < int(port) < 1 << 16):
+        raise HistoryError('%r is not a service with a port' % text[:80], 'Write it like web:80.')
+    return service, int(port or 0)
 
 
 def _is_due(copy: Point | None, history: History) -> bool:

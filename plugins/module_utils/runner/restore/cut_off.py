@@ -14,16 +14,32 @@ from collections.abc import Callable, Mapping
 
 from ...data.history.manifest import files_in
 from ...data.standby.folders import name_of
-from ...names import LABEL_CONFIG_HASH, LABEL_DEPENDS_ON, LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
+from ...names import (
+    LABEL_CONFIG_HASH,
+    LABEL_DEPENDS_ON,
+    LABEL_NUMBER,
+    LABEL_ONEOFF,
+    LABEL_PROJECT,
+    LABEL_SERVICE,
+)
 from ...workloads.data import Data
 from ...workloads.pinned import left_out
 from ...workloads.relocated import Request, relocated_mounts
 
-_NUMBER = 'com.docker.compose.container-number'
+# The value of LABEL_CONFIG_HASH, and the label of the volumes, by which the fleet knows a copy.
+MARK, LABEL_COPY = 'restored', 'ringfleet.copy'
+# Otherwise an internal network still reaches its host, and the ports of the original.
+NO_ADDRESS = 'com.docker.network.bridge.inhibit_ipv4'
+# Docker before 25.0.5 asks a resolver on its host's loopback address even for an internal network
+# (CVE-2024-29018). It asks any other one from inside the container, which has no route to this.
+_NO_RESOLVER = '192.0.2.1'
+# Applications have 1024 shares and the weight 500. The kernel kills a copy first.
+_LAST = {'CpuShares': 128, 'OomScoreAdj': 1000}
+_DISK_WEIGHT = 50
 # All other options are dropped, so that an option of a newer Docker opens nothing.
-_KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'NanoCpus', 'CpuShares', 'CpuPeriod',
-         'CpuQuota', 'PidsLimit', 'CapDrop', 'GroupAdd', 'Init', 'ReadonlyRootfs', 'ShmSize',
-         'Tmpfs', 'Ulimits', 'Sysctls', 'Runtime')
+_KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'NanoCpus', 'CpuPeriod', 'CpuQuota',
+         'PidsLimit', 'CapDrop', 'GroupAdd', 'Init', 'ReadonlyRootfs', 'ShmSize',
+         'Tmpfs', 'Ulimits', 'Runtime')
 # Docker grants these anyway, so they only undo "cap_drop: ALL".
 _USUAL_CAPABILITIES = {
     'AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_RAW',
@@ -56,23 +72,29 @@ def names_in(request: Request, name: str) -> dict[str, str]:
     """{container of the application: that of its copy ``name``}."""
     if len(request['containers']) == 1:
         return {request['containers'][0]['name']: name}
-    return {each['name']: '%s-%s-%s' % (name, labels[LABEL_SERVICE], labels[_NUMBER])
+    return {each['name']: '%s-%s-%s' % (name, labels[LABEL_SERVICE], labels[LABEL_NUMBER])
             for each in request['containers'] for labels in [_labels(each, name, {})]}
 
 
 def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Request],
-            resolved: Callable[[str], str]) -> Request:
+            resolved: Callable[[str], str], files: str = '', weighs_disk: bool = False) -> Request:
     """The creation request of the copy ``name``.
 
     :param folder: has the restore point. :param images: {name: the engine's inspect}.
     :param resolved: returns a path in that folder without links; '' if it has no such file.
+    :param files: has other configuration than the point. :param weighs_disk: the kernel can.
     """
     def source_of(data: Data | None, below: str) -> str:
-        top = posixpath.join(folder, name_of(data)) if data else files_in(folder)
+        top = posixpath.join(folder, name_of(data)) if data else files or files_in(folder)
         return resolved(posixpath.normpath(top + below))
 
     network, names = name + '_default', names_in(request, name)
-    containers = []
+    containers, volumes = [], set[str]()
+
+    def new_volume(original: str) -> str:
+        volumes.add(found := 'ringfleet-copy.%s.%s' % (name, original))
+        return found
+
     for each in request['containers']:
         config, image = copy.deepcopy(each['config']), images[each['config']['Image']]
         before = config['HostConfig']
@@ -84,7 +106,12 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
         has_network = host.setdefault('NetworkMode', network) == network
         host.update(CapAdd=list(filter(_is_usual, before.get('CapAdd') or ())),
                     LogConfig={'Type': 'json-file', 'Config': {}},
-                    Mounts=list(relocated_mounts(request, each, source_of)))
+                    # With IPv6, it would reach the link-local address of its host.
+                    Sysctls={key: value for key, value in (before.get('Sysctls') or {}).items()
+                             if not key.startswith('net.ipv6.')},
+                    Mounts=list(relocated_mounts(request, each, source_of, new_volume)), **_LAST)
+        host.update({'Dns': [_NO_RESOLVER]} if has_network else {})
+        host.update({'BlkioWeight': _DISK_WEIGHT} if weighs_disk else {})
         config.pop('MacAddress', None)
         config.update(
             Image=image['Id'], HostConfig=host,
@@ -97,12 +124,12 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
             'name': names[each['name']], 'config': config, 'copied': each['copied'],
             'networks': {network: {'Aliases': sorted(aliases)}} if has_network else {}})
     return {
-        'name': name, 'containers': containers, 'volumes': [], 'data': [], 'files': '',
+        'name': name, 'containers': containers, 'data': [], 'files': '',
+        'volumes': [{'Name': each, 'Driver': 'local', 'DriverOpts': {},
+                     'Labels': {LABEL_COPY: name}} for each in sorted(volumes)],
         'external_networks': [], 'networks': [{
             'Name': network, 'Driver': 'bridge', 'Internal': True, 'Attachable': False,
-            'EnableIPv6': False, 'IPAM': None,
-            # Otherwise an internal network still reaches its host, and the ports of the original.
-            'Options': {'com.docker.network.bridge.inhibit_ipv4': 'true'},
+            'EnableIPv6': False, 'IPAM': None, 'Options': {NO_ADDRESS: 'true'},
             'Labels': {LABEL_PROJECT: name, 'com.docker.compose.network': 'default'}}]}
 
 
@@ -128,5 +155,5 @@ def _labels(container: Request, name: str, of_image: Mapping[str, str]) -> dict[
     own = container['config'].get('Labels') or {}
     return {**dict.fromkeys(of_image, ''), 'traefik.enable': 'false', LABEL_PROJECT: name,
             LABEL_SERVICE: own.get(LABEL_SERVICE, container['name']), LABEL_ONEOFF: 'False',
-            _NUMBER: own.get(_NUMBER, '1'), LABEL_CONFIG_HASH: 'restored',
+            LABEL_NUMBER: own.get(LABEL_NUMBER, '1'), LABEL_CONFIG_HASH: MARK,
             **{key: own[key] for key in (LABEL_DEPENDS_ON,) if key in own}}

@@ -80,6 +80,8 @@ class Restore(FromDict):
     staying: Mapping[str, str] = field(default_factory=dict)
     running: tuple[str, ...] = ()
     present_hash: str = ''
+    # The names of the only Data that goes back, or none for all. ``staying`` has the others.
+    parts: tuple[str, ...] = ()
     # The wall-clock millisecond up to which the log of its database was replayed, or 0.
     until: int = 0
 

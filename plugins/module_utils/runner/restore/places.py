@@ -63,7 +63,8 @@ class Places:
                       if each.is_unmounted and each.volume not in had]
         for each in as_written(spec.request, now):
             path = posixpath.join(folder, name_of(each))
-            if each.read_only and each.path in plan.code:
+            if each.read_only and each.path in plan.code or (
+                    entry.parts and name_of(each) not in entry.parts):
                 continue
             if not entry.with_data:
                 self._check_present(each, present)
@@ -77,7 +78,8 @@ class Places:
                 untouched.append(each.volume or each.path)
             else:
                 sources[name_of(each)] = (path, self._known_place(each))
-        for each in self._written_since(spec, present) if entry.with_data and present else ():
+        is_whole = entry.with_data and not entry.parts
+        for each in self._written_since(spec, present) if is_whole and present else ():
             path = files.real(files_in(folder)) + each.path
             # As a whole: an old database must not meet a new log. A link may lead to real files.
             if files.exists(path) and all(files.real(one) == one for one in (path, each.path)):
@@ -95,7 +97,7 @@ class Places:
                 if files.exists(place)}
         entry = self._journal.put(replace(
             entry, near=tuple(near.values()), kept=_named(kept.values(), suffix),
-            untouched=tuple(untouched),
+            untouched=() if entry.parts else tuple(untouched),
             sources={part: near.get(path, path) for part, (path, _place) in sources.items()},
             renames=(*kept.items(), *((near[path], place) for place, path in wanted.items()))))
         for path, new in near.items():
@@ -210,14 +212,13 @@ class Places:
         files = self._files
         before = {each: files.real(each.on_host(old)) for each in self._local.sort(old).data}
         places = {each: files.real(each.on_host(new)) for each in data_in(spec.request)}
-        if entry.with_data:
-            parts = {name_of(each): place for each, place in (*before.items(), *places.items())}
-            arriving = {place: entry.sources[part] for part, place in parts.items()
-                        if part in entry.sources}
-        else:
-            # New containers get new anonymous volumes.
-            arriving = {place: before[each] for each, place in places.items()
-                        if before.get(each, place) != place and not each.volume}
+        parts = {name_of(each): place for each, place in (*before.items(), *places.items())}
+        # New containers get new anonymous volumes.
+        carried = {place: before[each] for each, place in places.items()
+                   if entry.parts or not entry.with_data if name_of(each) not in entry.sources
+                   if before.get(each, place) != place and not each.volume}
+        arriving = {**carried, **{place: entry.sources[part] for part, place in parts.items()
+                                  if part in entry.sources}}
         # An anonymous volume that no container has any more would go with the next prune.
         orphans = {path for each, path in before.items() if each.kind == VOLUME and not each.volume
                    if path not in (*places.values(), *arriving.values())}
@@ -232,8 +233,9 @@ class Places:
         former = {name_of(each): path for each, path in before.items()} if old else entry.former
         return replace(
             entry, aside=aside, volumes=volumes,
-            vacated=tuple(sorted(orphans.union(() if entry.with_data else arriving.values()))),
-            former={part: aside.get(path, path) for part, path in former.items()},
+            vacated=tuple(sorted(orphans.union(carried.values()))),
+            former={part: aside.get(path, path) for part, path in former.items()
+                    if not entry.parts},
             renames=(*entry.renames, *aside.items(),
                      *((path, place) for place, path in arriving.items())))
 

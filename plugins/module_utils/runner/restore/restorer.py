@@ -8,17 +8,18 @@ from __future__ import annotations
 import contextlib
 import posixpath
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Protocol
 
-from ...cluster.spec_store import Spec, kept_if_any, new_spec
+from ...cluster.spec_store import Spec, kept, kept_if_any, new_spec
+from ...cluster.standby_copies import keep_newest
 from ...data.history import manifest
 from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
-from ...data.history.points import VERSION, Point, streams_of
+from ...data.history.points import BEFORE_RESTORE, VERSION, Point, streams_of
 from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader
 from ...data.standby.folders import name_of
@@ -30,6 +31,7 @@ from ...errors import HistoryError, OperationRefused, RingfleetError
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
+from ...names import LABEL_PROJECT, LABEL_SERVICE
 from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.operation_record import (
@@ -50,6 +52,7 @@ from .cut_off import names_in, needs
 from .former_code import FormerCode
 from .former_files import Fetched, FilePlan, FormerFiles
 from .journal import Journal, Restore
+from .part import part_of, with_streams_of
 from .sandbox import Sandbox
 from .switch import Switch
 
@@ -59,7 +62,7 @@ _COPY = 'as '
 # The generation of the data that a restore replaces, which is newer than each copy of its step.
 _AFTER_ALL_COPIES = 10 ** 12
 _LISTED_S = 120
-_REMOVE = 'To remove it with its data: docker compose -p %s down'
+_REMOVE = 'To remove it with its data: ringfleet destroy %s'
 _INCOMPLETE = 'The files in %s may be incomplete. Delete them before you try again.'
 
 
@@ -214,6 +217,40 @@ class Restorer:
         return (yield from self._announced(name, self._switch.begin(entry, found, files),
                                            None if until else point))
 
+    def part(self, ident: str, name: str, point_id: str, services: Collection[str], insists: bool,
+             until: int) -> Steps[Ending]:
+        """Replace only the data of some services. Arguments as for part_of and ``in_place``."""
+        point, history = yield from self.find(name, point_id)
+        before, folder = self._row(name), self._fetcher.point_folder(ident)
+        present, head = kept(self._store, self._key, name, before.spec_hash), (
+            self._timelines.read(name).head)
+        part = part_of(present.request, services, point, head, insists)
+        found = yield from self.fetch(point, history, folder, bool(until))
+        if until:
+            yield from self.replay(with_streams_of(point, part.containers), found.spec, folder,
+                                   until, history)
+        yield Progress('bringing the files to their disks')
+        row, here = self._row(name), {each.name: each.id for each in self._engine.containers()}
+        others = {each['name'] for each in present.request['containers']} - set(part.containers)
+        if (row.owner, row.instance, row.revision, row.change) != (
+                self._host, before.instance, before.revision, '') or others - here.keys():
+            raise HistoryError('Application %s was not restored: it has moved or was deployed '
+                               'meanwhile' % name, 'Try again.')
+        down = staying_down(present.request, row)
+        idle = tuple(each for each in row.stopped if each in others or (
+            each in down and each in finished_jobs(present.request, row)))
+        spec = replace(present, host_names={**present.host_names, **{
+            each: own for each, own in found.spec.host_names.items() if each in part.containers}})
+        manifest.write(self._files, folder, spec, idle)
+        # The data that is put aside is not whole, so it cannot become a point itself.
+        keep_newest(self._store, name, BEFORE_RESTORE)
+        entry = Restore(
+            ident, name, point.id, with_data=True, parts=part.names, until=until,
+            staying={each: here[each] for each in others}, restored=replace(
+                head, id=point.id, why=point.why, spec_hash=present.digest).to_dict())
+        return (yield from self._announced(
+            name, self._switch.begin(entry, Manifest(spec, idle), FilePlan())))
+
     def resume_in_place(self, operation: Operation, state: State) -> Steps[Ending]:
         """Go on after a restart. A restore that has changed nothing does not begin again: its host
         may have been away for long, and the application may have new data.
@@ -300,25 +337,34 @@ class Restorer:
         self._announce(name, text)
         return ending
 
-    def check_copy(self, name: str) -> None:
-        """:raises HistoryError: a copy cannot have this name."""
+    def check_copy(self, name: str, others: Collection[str]) -> None:
+        """:param others: all copies. :raises HistoryError: a copy cannot have this name."""
         if not re.fullmatch('[a-z0-9][a-z0-9_-]{0,62}', name) or name.startswith(TRIAL):
             raise HistoryError('%r cannot be the name of a copy' % name[:80],
                                'Use lower-case letters, digits, "-" and "_".')
         row = self._store.read(WorkloadRow, name)
-        is_here = self._sandbox.exists(name) or name + '_default' in self._engine.networks() or any(
-            each.name == name for each in self._engine.containers())
-        if is_here or row is not None:
+        is_here = name + '_default' in self._engine.networks() or any(
+            name in (each.name, each.labels.get(LABEL_PROJECT))
+            for each in self._engine.containers())
+        if is_here or row is not None or name in others:
             raise HistoryError('The name %s is in use' % name, 'Choose another one.')
 
-    def beside(self, name: str, point_id: str, copy: str, until: int = 0) -> Steps[str]:
-        """Start a point under the name ``copy``, cut off. :param until: as for ``in_place``."""
+    def beside(self, name: str, point_id: str, copy: str, until: int, service: str) -> Steps[str]:
+        """Start a point under the name ``copy``, cut off. :param until: as for ``in_place``.
+
+        :param service: one that it must have, or ''.
+        """
         point, history = yield from self.find(name, point_id)
-        self._files.delete(posixpath.dirname(self.copy_folder(copy)))
+        self.remove_copy(copy)
         found = yield from self.fetch(point, history, self.copy_folder(copy))
+        services = {(each['config'].get('Labels') or {}).get(LABEL_SERVICE, each['name'])
+                    for each in found.spec.request['containers']}
+        if service not in ('', *services):
+            raise HistoryError('%s has no service %s' % (name, service),
+                               'It has %s.' % ', '.join(sorted(services)))
         if until:
             yield from self.replay(point, found.spec, self.copy_folder(copy), until)
-        lines = ['%s runs on %s as in point %s, without ports and without a way out.' % (
+        lines = ['%s runs on %s as in point %s, without a way out.' % (
             copy, self._host, point.id)]
         try:
             yield from self._sandbox.run(copy, found, self.copy_folder(copy))
@@ -335,8 +381,17 @@ class Restorer:
             lines.append('Unlike %s, it has no %s.' % (name, listed(lacks)))
         return '\n'.join([
             *lines,
-            'Its containers: %s.' % ', '.join(sorted(names_in(found.spec.request, copy).values())),
-            _REMOVE % copy])
+            'Its containers: %s.' % ', '.join(sorted(names_in(found.spec.request, copy).values()))])
+
+    def copies(self) -> list[str]:
+        """The names of the copies of all kinds that have a folder on this host."""
+        names = map(posixpath.basename, self._files.children(self._fetcher.folder()))
+        return [each.removeprefix(_COPY) for each in names if each.startswith(_COPY)]
+
+    def remove_copy(self, name: str) -> None:
+        """Remove its containers and its data, if there are any."""
+        self._sandbox.remove(name)
+        self._files.delete(posixpath.dirname(self.copy_folder(name)))
 
     def _resume_beside(self, operation: Operation, state: State) -> Steps[str]:
         # A person may be using these containers by now.
@@ -397,7 +452,7 @@ class Restorer:
             if name in {*open_now, *self._fetcher.sending(),
                         *(each.id for each in self._journal.all())} or copy in open_now.values():
                 continue
-            if copy.startswith(TRIAL):
-                self._sandbox.remove(copy)
-            if not copy or not self._sandbox.exists(copy):
+            if not copy:
                 self._files.delete(path)
+            elif copy.startswith(TRIAL) or not self._sandbox.exists(copy):
+                self.remove_copy(copy)

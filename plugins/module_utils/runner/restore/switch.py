@@ -15,6 +15,7 @@ import posixpath
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from logging import Logger
+from urllib.parse import unquote
 
 from ...cluster.last_pass import LastPass
 from ...cluster.locks.lock import Lock, lock_of, shared, unshared
@@ -252,6 +253,8 @@ class Switch:
             self._create(entry, spec)
         elif entry.stage == PLACING:
             entry = self._journal.rename_all(entry)
+            if entry.parts:
+                self._ledger.detach(entry.name)
             if not is_named or entry.staying:
                 self._name(row, entry, spec)
             self._journal.put(replace(entry, stage=STARTING, has_run=True))
@@ -285,7 +288,7 @@ class Switch:
                                           {**entry.old_host_names, **entry.host_names},
                                           entry.staying)
         new = self._workloads.inspect(instance)
-        if entry.with_data:
+        if entry.with_data and not entry.parts:
             self._places.fill_layers(spec, self._folder_of(entry.id), new)
         former = [dict(each, Name='/' + entry.old[each['Id']]) for each in old]
         former += [each for each in new if name_of(each) in entry.staying]
@@ -469,6 +472,10 @@ def _ending(entry: Restore, host: str, owner: str, readers: Iterable[str]) -> En
         return Ending('Application %s is back on %s, but %s. It may need another application.' % (
             entry.name, host, failure), FAILED)
     lines = ['%s runs on %s as in point %s.' % (entry.name, host, entry.point)]
+    if entry.parts:
+        lines = ['%s runs on %s with this data of point %s: %s.' % (
+            entry.name, host, entry.point, ', '.join(map(unquote, entry.parts))),
+            'What it has replaced is put aside there ("ringfleet data").']
     if entry.until:
         lines[0] += ' Its database is as it was at %s.' % time_of(entry.until)
     if entry.with_data and entry.former:

@@ -45,9 +45,10 @@ _DAY_MS = 86400_000
 _AGAIN_MS = {PASSED: 7 * _DAY_MS, NOT_STARTED: 7 * _DAY_MS, FAILED: _DAY_MS}
 
 
-def copy_name(name: str) -> str:
-    """The name under which an application is tried."""
-    return '%s%s-%s' % (TRIAL, re.sub('[^a-z0-9_-]', '-', name.lower())[:30], new_id(name)[:4])
+def copy_name(name: str, *more: str) -> str:
+    """The name under which an application is tried. :param more: tells its copies apart."""
+    return '%s%s-%s' % (TRIAL, re.sub('[^a-z0-9_-]', '-', name.lower())[:20],
+                        new_id(name, *more)[:4])
 
 
 def next_turn(points: Sequence[Point], history: History,
@@ -69,19 +70,15 @@ def next_turn(points: Sequence[Point], history: History,
 
 
 class Trials:
-    """The hosts that have a point take turns. Every second trial reads the repository outside.
+    """The hosts that have a point take turns. Every second trial reads the repository outside."""
 
-    :param free_memory: returns bytes.
-    """
-
-    def __init__(self, *, catalogue: Catalogue, clock: Clock, free_memory: Callable[[], int],
-                 fetcher: Fetcher, host: str, last_pass: LastPass, new_id_of: Callable[[], str],
+    def __init__(self, *, catalogue: Catalogue, clock: Clock, fetcher: Fetcher,
+                 host: str, last_pass: LastPass, new_id_of: Callable[[], str],
                  operations: OperationRunner, records: HostFiles, repository: Repository,
                  restorer: Restorer, sandbox: Sandbox, space: Space, store: Store,
                  timelines: Timelines) -> None:
         self._catalogue = catalogue
         self._clock = clock
-        self._free_memory = free_memory
         self._fetcher = fetcher
         self._host = host
         self._last_pass = last_pass
@@ -145,7 +142,7 @@ class Trials:
         history = replace(history, places={**history.places, **{
             key: (place,) for key in (point.id, *point.images)
             if place == OFFSITE or place in history.places.get(key, ())}})
-        self._remove(copy, folder)
+        self._restorer.remove_copy(copy)
         try:
             if self._space.spare() < point.size + max(
                     (history.image_sizes.get(key, 0) for key in point.images), default=0):
@@ -167,7 +164,7 @@ class Trials:
         turn = history.trials.get(point.name, Trial()).turn + bool(place and outcome != FAILED)
         self._record.put(point.name, Trial(point.id, self._clock.wall(), outcome, reason, place,
                                            turn, was_read).to_dict())
-        self._remove(copy, folder)
+        self._restorer.remove_copy(copy)
         if outcome == FAILED:
             raise HistoryError('Point %s of %s has failed: %s' % (point.id, point.name, reason))
         return 'Point %s of %s: %s.' % (point.id, point.name,
@@ -192,13 +189,15 @@ class Trials:
     def _outcome(self, point: Point, found: Manifest, copy: str,
                  folder: str) -> Steps[tuple[str, str]]:
         lacks = needs(found.spec.request)
-        if self._memory_of(point.name) > self._free_memory():
+        if not self._sandbox.has_memory(self._memory_of(point.name)):
             lacks.append('more memory than is free')
         if lacks:
             return NOT_STARTED, 'it needs %s' % listed(lacks)
         try:
             yield from self._sandbox.run(copy, found, folder)
         except HistoryError as exc:
+            if why := self._sandbox.stopped.get(copy):
+                return NOT_STARTED, why
             if not self._sandbox.may_need_others(copy, found):
                 raise
             return NOT_STARTED, 'it may need another application, because %s' % exc
@@ -208,10 +207,6 @@ class Trials:
         row = self._last_pass.view.rows.get(name)
         reports = self._store.loads(row.owner) if row is not None and row.owner else ()
         return next((each.memory_used for each in reports if each.name == name), 0)
-
-    def _remove(self, copy: str, folder: str) -> None:
-        self._sandbox.remove(copy)
-        self._files.delete(posixpath.dirname(folder))
 
 
 def _is_due(last: Trial | None, now: int) -> bool:

@@ -14,6 +14,7 @@ from ...cluster.lookups import Lookups
 from ...cluster.name_conflict import rival_of
 from ...cluster.signatures import Signature, sign
 from ...cluster.spec_store import kept
+from ...cluster.staging_copies import staging_copies
 from ...cluster.standby_copies import copies_of
 from ...cluster.workload_status import STRAY
 from ...data.ledger import Ledger
@@ -74,7 +75,7 @@ class ComposeApi:
 
         For a project with replicas, ``replicas`` has their hosts, healthy ones first.
         ``is_watched``: its host takes part in deployments (deploy/api.py). ``is_exclusive``: it
-        has a lease or copies.
+        has a lease or copies. ``is_copy``: it is a staging copy.
 
         :param folder: the folder of the project on this host, '' if it is not known.
         :param host: that of the wanted replica, '' for the first one.
@@ -88,6 +89,8 @@ class ComposeApi:
         replicas = self._replicas.for_command(found, for_update) if found else []
         if found and (replicas or host):
             row = WorkloadRow(name, host or replicas[0], spec_hash=found.version)
+        copy = staging_copies(self._store, hosts.values()).get(name) if row is None else None
+        row = WorkloadRow(name, copy.host) if copy else row
         owner = self._owner(row, folder) if row is not None else self._host
         if owner not in hosts or hosts[owner].state == LEFT:
             owner = self._host
@@ -102,9 +105,10 @@ class ComposeApi:
             'key_file': self._settings.ssh_key_file,
             'move': row.move if row is not None else '',
             'has_copy': owner != self._host and self._is_here(name),
-            'is_watched': not replicas and row is not None and row.owner == owner,
+            'is_watched': not (replicas or copy) and row is not None and row.owner == owner,
             'is_exclusive': row is not None and (
                 row.exclusive or bool(copies_of(self._store, name).failover)),
+            **({'is_copy': True} if copy else {}),
             **({'replicas': replicas} if replicas else {}),
         }
 

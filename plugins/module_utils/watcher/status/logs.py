@@ -8,24 +8,28 @@ from ...cluster.host_states import MEMBERS
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
+from ...cluster.staging_copies import staging_copies
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine
-from ...errors import EngineError, NoSuchContainer
+from ...errors import EngineError, NoSuchContainer, UnknownWorkload
 from ...lib.clock import Clock
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...names import application_of, check_workload_name, replica_name, selects
 from ...replicas.controller import Replicas
 from ...rpc.registry import method
+from ...store.interface import Store
 from ...workloads.workloads import Workloads
 from .log_sessions import MOST_LINES, LogSessions
 
 
 class Logs:
-    """The logs of the workloads that run on this host, and of others through their hosts."""
+    """The logs of the workloads that run on this host, and of others through their hosts. :param own_copies: as Staging.own."""
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, lookups: Lookups, members: Membership, replicas: Replicas,
-                 transfer: SshTransfer, workloads: Workloads):
+                 own_copies, store: Store, transfer: SshTransfer, workloads: Workloads):
+        self._own_copies = own_copies
+        self._store = store
         self._engine = engine
         self._host = host
         self._last_pass = last_pass
@@ -39,7 +43,7 @@ class Logs:
     @method('workload.logs')
     def logs(self, name: str, lines: int = 100):
         """The last lines of all containers of a workload, in the order of their times. :raises EngineError: its host does not answer."""
-        rows, lines = self._rows_of_replicas(name) or self._lookups.rows_of(name), min(max(lines, 1), MOST_LINES)
+        rows, lines = self._rows_of(name), min(max(lines, 1), MOST_LINES)
         if rows[0].name == name:
             return {'name': name, 'host': rows[0].owner or self._host, 'text': self._text(rows[0], lines)}
         found = [(*line.split(' UTC ', 1), row.owner) for row in rows for line in self._text(row, lines).split('\n') if ' UTC ' in line]
@@ -49,7 +53,7 @@ class Logs:
     @method('logs.hosts')
     def hosts(self, name: str):
         """{host: name of the workload} for the hosts that run an application, or to which it is moving."""
-        rows = self._rows_of_replicas(name) or self._lookups.rows_of(name)
+        rows = self._rows_of(name)
         return {host: row.name for row in rows for host in (row.owner, row.move_to) if host}
 
     @method('logs.follow')
@@ -67,6 +71,14 @@ class Logs:
         if not any(each.name == name for each in self._last_pass.view.managed) and self._host not in self.hosts(name):
             raise NoSuchContainer('Application %s is not on %s' % (name, self._host))
 
+    def _rows_of(self, name):
+        try:
+            return self._rows_of_replicas(name) or self._lookups.rows_of(name)
+        except UnknownWorkload:
+            if copy := staging_copies(self._store, self._members.hosts()).get(name):
+                return [WorkloadRow(name, copy.host)]
+            raise
+
     def _rows_of_replicas(self, name):
         """Rows for the replicas that a name stands for. The ring gets those of new replicas only some seconds after their start."""
         sets, application = self._replicas.sets, application_of(check_workload_name(name))
@@ -83,7 +95,8 @@ class Logs:
         """The same for a managed workload of this host, as text. Each line begins with its time and, in a project, with the container."""
         check_workload_name(name)
         # The view lacks a replica that has just started.
-        here = self._workloads.list() if application_of(name) in self._workloads.replicated else self._last_pass.view.managed
+        is_listed = application_of(name) in self._workloads.replicated or name in self._own_copies()
+        here = self._workloads.list() if is_listed else self._last_pass.view.managed
         workload = next((each for each in here if each.name in (name, application_of(name))), None)
         if workload is None:
             raise NoSuchContainer('Application %s is not on %s' % (name, self._host))

@@ -23,7 +23,7 @@ def test_a_copy_has_only_restored_folders_and_no_way_in_or_out():
     fleet = fleet_with_history({"traefik.http.routers.shop.rule": "Host(`shop`)"})
     host = fleet["h1"]
     write(host, "dropped")
-    assert "docker compose -p shop-then down" in restore(fleet, asked="h1", copy="shop-then")
+    assert "ringfleet destroy shop-then" in restore(fleet, asked="h1", copy="shop-then")
     fleet.run(60)
     copy, network = host.engine.inspect("shop-then"), host.engine.networks()["shop-then_default"]
     assert {each["Destination"]: [text for path, text in host.host_files.content.items() if path.startswith(each["Source"] + "/")]

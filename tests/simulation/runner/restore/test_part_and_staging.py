@@ -1,0 +1,91 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``restore --only``, and the copies of ``restore --as``."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
+from simulator.fixtures.history import ROWS, backup, restore, running, skip
+from simulator.fixtures.project import states
+from simulator.fixtures.supervision import COPIES, DB, WEB, Shop
+
+PHOTO = "/var/lib/docker/volumes/shop_uploads/_data/photo"
+
+
+def with_point(volume="shop_uploads"):
+    shop = Shop(labels=COPIES, mounts=[{"Type": "volume", "Source": volume, "Target": "/uploads"}])
+    shop.host.host_files.write(PHOTO, "first")
+    shop.point = backup(shop.fleet)["id"]
+    for path in (ROWS, PHOTO):
+        shop.host.host_files.write(path, "second")
+    return shop
+
+
+def restore_only(shop, service, **options):
+    params = {"name": "shop", "only": [service], **options}
+    shop.fleet["h3"].call("history.plan", to=shop.point, **params)
+    shop.fleet["h3"].call("history.restore", point=shop.point, host="h1", **params)
+    return shop.result()
+
+
+def data(shop):
+    return [shop.host.host_files.content[each] for each in (ROWS, PHOTO)]
+
+
+@pytest.mark.parametrize(("service", "other", "expected"), [("db", WEB, ["first", "second"]), ("web", DB, ["second", "first"])])
+def test_only_the_named_data_goes_back_and_a_failover_has_it(service, other, expected):
+    shop = with_point()
+    started = shop.engine.inspect(other)["State"]["StartedAt"]
+    assert (restore_only(shop, service).outcome, data(shop), shop.engine.inspect(other)["State"]["StartedAt"]) == ("done", expected, started)
+    assert list(shop.host.host_files.content.values()).count("second") >= 2
+    shop.fleet.run(90)
+    assert shop.problems() == {}
+    shop.host.alive = shop.host.up = False
+    shop.fleet.run_until(lambda: shop.fleet.row("shop").owner != "h1" and not shop.fleet.row("shop").move, 400)
+    shop.host = shop.fleet[shop.fleet.row("shop").owner]
+    assert data(shop) == expected
+
+
+def test_data_from_before_the_version_needs_force_and_keeps_the_version():
+    shop = with_point()
+    shop.up("web:2")
+    shop.fleet.run(60)
+    with pytest.raises(HistoryError, match="from before the present version"):
+        restore_only(shop, "db")
+    assert (restore_only(shop, "db", insists=True).outcome, data(shop), running(shop.host)) == ("done", ["first", "second"], {DB: "db:1", WEB: "web:2"})
+
+
+def test_a_shared_volume_needs_force_and_then_all_its_users_get_it():
+    shop = with_point("shop_db")
+    with pytest.raises(HistoryError, match="web also uses volume shop_db"):
+        restore_only(shop, "db")
+    before = shop.engine.inspect(WEB)["Id"]
+    assert (restore_only(shop, "db", insists=True).outcome, data(shop)[0], shop.engine.inspect(WEB)["Id"] != before) == ("done", "first", True)
+
+
+def listed(shop):
+    return [(each["name"], each["host"]) for each in shop.fleet["h3"].call("staging.info")["copies"]]
+
+
+def test_a_copy_is_known_on_all_hosts_until_its_time_is_over():
+    shop = with_point()
+    restore(shop.fleet, asked="h2", copy="stage", for_s=3600)
+    assert (listed(shop), shop.host.call("compose.place", name="stage")["host"], shop.host.call("workload.logs", name="stage")["host"]) == (
+        [("stage", "h2")], "h2", "h2")
+    with pytest.raises(HistoryError, match="in use"):
+        restore(shop.fleet, asked="h3", copy="stage")
+    shop.fleet["h2"].boot()
+    skip(shop.fleet, 3000)
+    assert len(states(shop.fleet["h2"])) == 2
+    skip(shop.fleet, 600)
+    assert (listed(shop), states(shop.fleet["h2"]), [each for each in shop.fleet["h2"].host_files.content if "as stage" in each]) == ([], {}, [])
+
+
+def test_the_end_of_a_copy_spares_a_real_project_that_has_got_its_name():
+    shop = with_point()
+    restore(shop.fleet, asked="h1", copy="stage", for_s=60)
+    shop.engine.run("stage-real-1", "db:1", {"com.docker.compose.project": "stage", "com.docker.compose.service": "real"})
+    shop.fleet.run(100)
+    assert (listed(shop), set(states(shop.host))) == ([], {DB, WEB, "stage-real-1"})
