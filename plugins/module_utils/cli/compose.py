@@ -58,8 +58,8 @@ _SEND_S = 120.0
 _PAUSE_S = 600
 _SHOWN = 5
 # These choose an engine too, and some of them take precedence over DOCKER_HOST.
-# With the user's files, "down" would also remove the volumes and networks that they name.
-_NOT_FOR_COPIES = ('create', 'down', 'run', 'scale', 'up', 'watch')
+# With the user's files, "down" would remove the volumes that they name, and "pull" move tags.
+_NOT_FOR_COPIES = ('build', 'create', 'down', 'pull', 'run', 'scale', 'up', 'watch')
 _OTHER_ENGINE = ('DOCKER_CONTEXT', 'DOCKER_TLS', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH')
 
 

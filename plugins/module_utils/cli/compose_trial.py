@@ -69,8 +69,10 @@ class TriedUp:
         is_good = found.deploys or found.verdict == PASSED
         self._progress.say('\n'.join([*found.lines(), *_consequence(found, mode)]))
         if found.deploys:
+            # Only the images of hooks and mounts can still be missing.
+            pull = 'never' if arguments.value('--pull') == 'never' else 'missing'
             return [*arguments.without('--build', '--no-build', '--pull'), '--no-build',
-                    '--pull=never', *arguments.only(*COPY_OPTIONS), *arguments.services]
+                    '--pull=%s' % pull, *arguments.only(*COPY_OPTIONS), *arguments.services]
         if is_json:
             self._progress.say(json.dumps(
                 {'name': self._project.name, 'host': self._host, 'files': []} if is_good else
@@ -90,9 +92,6 @@ class TriedUp:
         written, gone = ([path for path in sent.get(key, ()) if any(
             (path + '/').startswith(each + '/') for each in project.mounted)]
             for key in ('write', 'remove'))
-        if not (changed or removed or written or gone):
-            trial.settle()
-            return Result(PASSED, '%s has nothing new to try.' % project.name, deploys=mode != ONLY)
         times = _times(written)
         proposal = replace(trial.proposal(project.folder, changed), removed=sorted(removed),
                            gone=gone, renews_volumes=arguments.has('--renew-anon-volumes'))

@@ -1131,7 +1131,7 @@ class Watcher:
             transfer=self.transfer)
         self.updates = Updates(
             self._ask, backups=self._backups, clock=self.clock, engine=self.engine,
-            fresh_copy=self.fresh_copy, has_replicas=lambda name: name in self.sets.known,
+            fresh_copy=self.fresh_copy, has_replicas=self.rollback.has_replicas,
             host=self.host, key=self.key, last_pass=self.last_pass, ledger=self.ledger,
             lookout=self.lookout, members=self.members, new_id=self.new_id,
             operations=self.operations, records=self.records, store=self.store,

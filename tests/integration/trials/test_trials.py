@@ -35,7 +35,7 @@ def shop(outside):
                "labels": {"ringfleet.managed": "true", "ringfleet.standby": "5m", "ringfleet.standby.failover": "manual"}},
         "migrate": {"image": "rflab-postgres:15", "environment": secret, "depends_on": {"db": {"condition": "service_healthy"}},
                     "command": ["psql", "-h", "db", "-U", "postgres", "-c", f"${{MIGRATION:-{TABLE}}}"], "tmpfs": [postgres.volume()]},
-        "web": {"build": ".", "init": True, "ports": [f"{PORT}:80"], "volumes": ["uploads:/uploads", "./web.conf:/web.conf:ro"], "restart": "always",
+        "web": {"build": ".", "init": True, "ports": [f"{PORT}:80"], "volumes": ["uploads:/uploads", "./web.conf:/web.conf"], "restart": "always",
                 "command": ["sh", "-c", f"grep good /web.conf || exit 4; {CALLS}; exec /bin/web"], "secrets": ["key"],
                 "environment": {"OUTSIDE": outside[0], "CALLED": str(outside[1])}, "extra_hosts": [f"host.docker.internal:{outside[0]}"],
                 "depends_on": {"migrate": {"condition": "service_completed_successfully"}},
@@ -43,9 +43,9 @@ def shop(outside):
                 "labels": {"ringfleet.share_volumes": "true", "ringfleet.try": "grep -q 'of the shop' /run/secrets/key && cat /uploads/photo"},
                 "deploy": {"update_config": {**START_FIRST, "monitor": "1s"}}},
         "worker": {"image": WORKER, "init": True, "restart": "always", "user": "1000:1000", "working_dir": "/www", "hostname": "worker", "read_only": True,
-                   "mem_limit": "64m", "shm_size": "16m", "ulimits": {"nofile": {"soft": 500, "hard": 600}, "nproc": 4000}, "cap_drop": ["NET_RAW"],
+                   "shm_size": "16m", "ulimits": {"nofile": {"soft": 500, "hard": 600}, "nproc": 4000}, "cap_drop": ["NET_RAW"],
                    "tmpfs": ["/run:size=1m"], "expose": ["81-82"], "stop_grace_period": "3s", "sysctls": {"net.core.somaxconn": "77"},
-                   "deploy": {"resources": {"limits": {"cpus": "0.5"}}}, "networks": {"default": {"aliases": ["queue"]}}}}}
+                   "deploy": {"resources": {"limits": {"cpus": "0.5", "memory": "64m"}}}, "networks": {"default": {"aliases": ["queue"]}}}}}
 
 
 class Shop:
@@ -214,8 +214,9 @@ class TestTrials:
         lookup = f"busybox nslookup {other.name} | grep -c ^Name"
         assert [int(home.run_in(f"{each}-web-1", lookup)) > 0 for each in (NAME, STAGE)] == [True, False]
         real, copy = (home.inspect(f"{each}-worker-1") for each in (NAME, STAGE))
-        for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "Memory ShmSize CapDrop Tmpfs Sysctls NanoCpus Init")):
+        for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "Memory ShmSize CapDrop Tmpfs Sysctls Init")):
             assert {key: copy[part][key] for key in keys.split()} == {key: real[part][key] for key in keys.split()}
+        assert (copy["HostConfig"]["CpuQuota"], copy["HostConfig"]["CpuShares"]) == (50_000, 128)
         assert (app.sql("table orders", STAGE), app.state()[1:]) == (before[-1], before[1:])
         other.sh("ringfleet", "destroy", STAGE, "--confirm", STAGE)
         assert (app.state(), app.leftovers()) == (before, [])

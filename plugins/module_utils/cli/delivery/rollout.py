@@ -98,7 +98,7 @@ class Rollout:
 
     def _start(self, found: Plan) -> None:
         self._commands.compose('up', '--detach', '--remove-orphans', '--no-build',
-                               *['--pull=never'] * bool(self._trial))
+                               *['--pull=missing'] * bool(self._trial))
         self._commands.remove([name for name, each in found.services.items() if each == REMOVED])
         # A container of a failed deployment must prove itself, even if Compose leaves it alone.
         is_supervised = self._home['is_watched'] and not found.is_retry

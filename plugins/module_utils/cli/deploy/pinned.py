@@ -58,16 +58,23 @@ class Pinned:
             own = self._config['services'][name]
             try:
                 if self.names[name] not in self._found:
-                    image = self._by_digest(self._own[name])
-                    if not self._inspect(image):
-                        self._run('pull', '--quiet', *(
-                            ['--platform=%s' % own['platform']] if 'platform' in own else ()),
-                            '--', image)
-                    self._pin(name, image)
+                    self._pull(name, own.get('platform', ''))
             except EngineError:
                 # Compose then builds it, or uses the one that is there.
                 if 'build' not in own:
                     raise
+
+    def _pull(self, service: str, platform: str) -> None:
+        image = self._by_digest(self._own[service])
+        if self._inspect(image):
+            self._pin(service, image)
+            return
+        self._run('pull', '--quiet', *['--platform=%s' % platform] * bool(platform), '--', image)
+        self._pin(service, image)
+        # In that store, a name with a digest would keep "docker image prune" from the image.
+        if image != self._own[service] and 'containerd' in self._docker.ask(
+                'info', '--format={{json .DriverStatus}}').stdout:
+            self._run('rmi', '--', image)
 
     def pin_others(self, may_pull: bool) -> None:
         """Give all other images their temporary names."""

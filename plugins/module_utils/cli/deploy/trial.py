@@ -118,5 +118,5 @@ class Trial:
         result = self._client.call('compose.tried', host=self._host, ident=ident)
         deploys = may_deploy(found.verdict, mode)
         if deploys and not result['is_current'] and found.verdict != NEW:
-            return Result('', '%s was deployed or restored during the trial. Run it again.' % name)
+            return Result('', '%s or its files have changed during the trial. Run it again.' % name)
         return replace(found, log=result['log'], deploys=deploys)

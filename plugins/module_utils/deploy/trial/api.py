@@ -147,7 +147,7 @@ class StagingApi:
         folder = self._restorer.copy_folder(name)
         present = manifest.read(self._files, folder, self._key, original)
         try:
-            successor = self._successors.of(present.spec, proposal)
+            successor = self._successors.of(present.spec, proposal, is_staging=True)
         except HistoryError as exc:
             raise HistoryError('%s keeps the version of its point: %s' % (name, exc)) from exc
         found = yield from self._examiner.deploy(

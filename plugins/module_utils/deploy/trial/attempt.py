@@ -173,7 +173,7 @@ class Attempts:
         else:
             found = yield from self._examiner.deploy(copy, present, folder, successor, before,
                                                      began_ns)
-            verdict = PASSED if not found.flaw else NOT_TRIED if successor.lacks else FAILED
+            verdict = FAILED if found.flaw else PASSED
             text = texts.judged(order.name, found, successor.lacks, data)
         self._logs.retain(list(self._logs.all())[-_REMEMBERED:])
         self._logs.put(ident, found.log)

@@ -14,7 +14,7 @@ from typing import Any
 from ...cluster.host_states import NORMAL
 from ...cluster.last_pass import LastPass
 from ...cluster.membership import Membership
-from ...cluster.spec_store import kept
+from ...cluster.spec_store import Spec, kept
 from ...cluster.standby_copies import copies_of
 from ...data.ledger import Ledger
 from ...engine.interface import Engine, architecture_of
@@ -34,7 +34,7 @@ from ...operations.runner import OperationRunner
 from ...operations.steps import Cancelled, Ending, Meter, Progress, Steps, Wait
 from ...operations.waiting import Waiting
 from ...rpc.operation_record import TRIAL, Operation
-from ...rpc.trial import AGAIN, FAILED, NEW, NOT_TRIED, ONLY, Proposal, may_deploy
+from ...rpc.trial import AGAIN, FAILED, NEW, NOT_TRIED, ONLY, PASSED, Proposal, may_deploy
 from ...store.encryption import spec_hash
 from ...store.interface import Store
 from ...workloads.data import data_in
@@ -70,6 +70,8 @@ class _Private:
 
     token: str
     revision: int = -1
+    # Tells whether this host still has the files that were tried.
+    has_files: Callable[[], bool] = lambda: True
     log: str = ''
 
 
@@ -120,16 +122,17 @@ class Updates:
         return ident
 
     def result(self, ident: str) -> dict[str, Any]:
-        """``log``: as in Finding. ``is_current``: the application has not changed since."""
+        """``log``: as in Finding. ``is_current``: neither the application nor its files changed."""
         private = self._private.get(ident, _Private(''))
         row = self._row(self._operations.get(ident).subject)
-        return {'log': private.log,
-                'is_current': row.revision == private.revision and not row.change}
+        return {'log': private.log, 'is_current': (
+            row.revision == private.revision and not row.change and private.has_files())}
 
     def cancel(self, token: str) -> None:
         """A command has ended."""
         for ident, private in self._private.all().items():
             if private.token == token:
+                self._private.drop(ident)
                 # It has ended, too.
                 with contextlib.suppress(OperationRefused):
                     self._operations.cancel(ident)
@@ -162,18 +165,24 @@ class Updates:
         private.revision, version, last = row.revision, '', self._refusal(row)
         if self._is_new(row):
             return texts.ending(NEW, '%s is new, so there is no data to try it on.' % name)
+        is_same = not (proposal.changed or proposal.removed or proposal.archive or proposal.gone)
+        nothing = texts.ending(PASSED, '%s has nothing new to try.' % name)
         try:
-            order, successor = self._order(row, proposal)
+            order, spec, successor = self._order(row, proposal)
         except (HistoryError, FilesError) as exc:
-            ending = texts.ending(NOT_TRIED, texts.not_tried(name, str(exc)))
+            ending = nothing if is_same else texts.ending(NOT_TRIED,
+                                                          texts.not_tried(name, str(exc)))
         else:
             version = self._digest(proposal, successor)
+            private.has_files = lambda: version == self._digest(
+                proposal, self._successors.of(spec, proposal))
             if last and last.version == version and mode not in (AGAIN, ONLY):
                 self._record.put(name, replace(last, is_problem=is_unwatched).to_dict())
                 return texts.ending(FAILED, 'This version has failed its trial at %s: %s\n'
                                     'The mode "again" (--try=again) repeats the trial.' % (
                                         time_of(last.at), last.text.partition('\n')[0]))
-            ending = yield from self._try(row, order, private)
+            ending = nothing if is_same and not successor.is_edited else (
+                yield from self._try(row, order, private))
         verdict = ending.result['verdict']
         if may_deploy(verdict, AGAIN if mode == ONLY else mode):
             self.forget(name)
@@ -190,7 +199,7 @@ class Updates:
         return not (self._engine.matching(LABEL_PROJECT, name) or (
             self._engine.volume_names(LABEL_PROJECT, name)))
 
-    def _order(self, row: WorkloadRow, proposal: Proposal) -> tuple[Order, Successor]:
+    def _order(self, row: WorkloadRow, proposal: Proposal) -> tuple[Order, Spec, Successor]:
         name = row.name
         if self._has_replicas(name):
             raise HistoryError('it has replicas')
@@ -209,7 +218,7 @@ class Updates:
                        if each.name == name), 0)
         return Order(name, self._host, architecture_of(self._engine),
                      replace(before, starts={}).to_dict(), successor.to_dict(), row.data_since,
-                     listed(proposal.news) or 'its new configuration', memory=memory), successor
+                     listed(proposal.news) or 'its new configuration', memory=memory), spec, successor
 
     def _digest(self, proposal: Proposal, successor: Successor) -> str:
         archive = base64.b64decode(successor.request['files'])

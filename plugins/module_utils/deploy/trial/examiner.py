@@ -14,7 +14,7 @@ from ...cluster.spec_store import Spec
 from ...data.history.manifest import Manifest
 from ...data.standby.received import now_ns
 from ...engine.create_request import name_of
-from ...engine.health import has_check, health_of
+from ...engine.health import STARTING, UNHEALTHY, has_check, health_of
 from ...engine.images import ImageIdentity
 from ...engine.interface import Engine, Inspected
 from ...errors import EngineError, EngineUnavailable, HistoryError
@@ -25,18 +25,19 @@ from ...lib.workers import Workers
 from ...names import LABEL_TRY, LABEL_TRY_TIMEOUT, UP
 from ...notation import duration_s, unquoted
 from ...operations.steps import Progress, Steps, Wait
+from ...rpc.deployment import HEALTHY
 from ...runner.restore.cut_off import names_in
 from ...runner.restore.first_start import FirstStart
 from ...runner.restore.sandbox import Sandbox
 from ...runner.starter import Starter
 from ...workloads.host_files import HostFiles
 from ...workloads.relocated import Request
-from ...workloads.start_order import jobs_of, levels
+from ...workloads.start_order import conditions, jobs_of, levels
 from ..policy import UpdatePolicy, policy_of
 from ..supervision.baseline import Baseline, service_of
 from ..supervision.failure import NOT_HEALTHY, NOT_LISTENING, SUPERSEDED
 from ..supervision.lookout import Lookout
-from .stores import left_aside, stores_of
+from .stores import left_aside, remounted, stores_of
 from .successor import Successor
 from .successor import service_of as service_in
 
@@ -56,6 +57,7 @@ class Finding:
     took_s: dict[str, float] = field(default_factory=dict)
     # The services of which only the start was seen.
     unchecked: Sequence[str] = ()
+    notes: Sequence[str] = ()
 
 
 class _Bad(Exception):
@@ -119,6 +121,10 @@ class Examiner:
                 yield from self._sandbox.run(copy, present, folder)
             except HistoryError as exc:
                 raise self._unhealthy(copy, exc) from exc
+            except EngineUnavailable:
+                raise
+            except EngineError as exc:
+                raise _Bad('Docker cannot start it', exc.message) from exc
             running = [each for each in self._lookout.containers(copy)
                        if each['State']['Status'] in UP]
             # A crash while the database recovered does not count.
@@ -138,7 +144,7 @@ class Examiner:
         """Replace containers as Compose would. :param began_ns: when ``control`` began."""
         found, request = Finding(), successor.request
         yield Progress('deploying the new version to the copy', True)
-        stores = stores_of(self._files, self._lookout.containers(copy))
+        stores = stores_of(self._files, self._lookout.containers(copy), folder)
         spec = Spec(request, '', {**present.spec.images, **{
             name: ImageIdentity.from_dict(each) for name, each in successor.images.items()}})
         self._sandbox.remove_all_but(copy, spec, successor.new)
@@ -160,10 +166,14 @@ class Examiner:
             except HistoryError as exc:
                 raise self._unhealthy(copy, exc) from exc
             containers = self._lookout.containers(copy)
-            if flaw := left_aside(self._files, stores, stores_of(self._files, containers),
-                                  began_ns, replaced_ns):
+            # First, because the present version's command may have written to its data too.
+            has_commands = yield from self._run_commands(copy, request)
+            after = stores_of(self._files, containers, folder)
+            if flaw := left_aside(self._files, stores, after, began_ns, replaced_ns,
+                                  set(map(service_of, containers))):
                 raise _Bad(flaw)
-            if not (yield from self._run_commands(copy, request)):
+            found.notes = remounted(stores, after)
+            if not has_commands:
                 found.unchecked = sorted({service_of(each) for each in containers
                                           if name_of(each) in new and not has_check(each)
                                           if each['State']['Status'] in UP})
@@ -177,6 +187,8 @@ class Examiner:
                before: Baseline, found: Finding) -> Steps[None]:
         containers = self._lookout.containers(copy)
         jobs, patience = jobs_of(containers), self._patience(copy, successor.request)
+        awaited = {name for each in containers for name, condition in conditions(each).items()
+                   if condition == HEALTHY}
         for level in levels(containers):
             due = [each for each in level if name_of(each) in new]
             others = [name_of(each) for each in containers if each not in due]
@@ -186,6 +198,7 @@ class Examiner:
                 yield Wait(outcome.reason)
             yield from self._await_jobs([each for each in due if service_of(each) in jobs],
                                         patience, found)
+            yield from self._await_health([each for each in due if service_of(each) in awaited])
             yield from self._watch(copy, due, before, {}, patience, found)
         servers = [each for each in containers
                    if name_of(each) in new and service_of(each) not in jobs]
@@ -212,6 +225,20 @@ class Examiner:
                                service_of(jobs[0]), age(self._clock.monotonic() - began),
                                LABEL_TRY_TIMEOUT), self._lookout.log(jobs[0]['Id']))
             yield Wait()
+
+    def _await_health(self, containers: Sequence[Inspected]) -> Steps[None]:
+        """Compose gives up as soon as Docker calls a dependency unhealthy."""
+        for container in containers:
+            yield Progress('waiting for %s on the copy' % service_of(container), True)
+            health = health_of(self._engine.inspect(container['Id']))
+            while health.check == STARTING and health.status in UP:
+                yield Wait()
+                health = health_of(self._engine.inspect(container['Id']))
+            if health.check == UNHEALTHY:
+                raise _Bad('%s has become unhealthy, so Compose would not start the services that '
+                           'wait for it. If it needs more time, give its health check a longer '
+                           'start_period' % service_of(container),
+                           self._lookout.log(container['Id']))
 
     def _watch(self, copy: str, containers: Sequence[Inspected], before: Baseline,
                policies: Mapping[str, UpdatePolicy], patience: _Patience,

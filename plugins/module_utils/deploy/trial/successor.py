@@ -43,6 +43,8 @@ class Successor(FromDict):
     missing: Sequence[str] = ()
     # For people: what only the new version has, and a copy lacks.
     lacks: Sequence[str] = ()
+    # Whether it has other files in the project's folder.
+    is_edited: bool = False
 
 
 def service_of(container: Request) -> str:
@@ -61,7 +63,7 @@ class Successors:
         self._engine = engine
         self._files = records
 
-    def of(self, present: Spec, proposal: Proposal) -> Successor:
+    def of(self, present: Spec, proposal: Proposal, is_staging: bool = False) -> Successor:
         """:raises HistoryError, FilesError: a copy cannot show what the new version would do."""
         before, services = present.request, proposal.model['services']
         names = {_place_of(each): each['name'] for each in before['containers']}
@@ -73,7 +75,8 @@ class Successors:
                       for place, name in wanted.items()]
         volumes = [{'Name': each['name'], 'DriverOpts': each.get('driver_opts', {})}
                    for each in proposal.model.get('volumes', {}).values()]
-        _rebase(containers, before, proposal.folder)
+        if is_staging:
+            _rebase(containers, before, proposal.folder)
         paths = {each['name']: _paths_of(each, volumes) for each in containers}
         request, missing = self._with_files(
             before, proposal, {path for each in paths.values() for path in each})
@@ -98,7 +101,9 @@ class Successors:
             request, [each['name'] for each in new],
             {name: identity_of(each).to_dict() for name, each in images.items()},
             {name: services[name]['deploy']['update_config'] for name in changed
-             if 'update_config' in services[name].get('deploy', {})}, missing, lacks)
+             if 'update_config' in services[name].get('deploy', {})}, missing, lacks,
+            any(is_below(path, (proposal.folder,)) and is_below(path, mounted)
+                for path in edited for mounted in paths.values()))
 
     def _with_files(self, before: Request, proposal: Proposal,
                     paths: Collection[str]) -> tuple[Request, list[str]]:

@@ -36,14 +36,13 @@ def control_failed(name: str, found: Finding, lacks: Sequence[str]) -> str:
 def judged(name: str, found: Finding, lacks: Sequence[str], data: str) -> str:
     """The new version has run. :param data: how old the copy is, as in " of 5 min ago"."""
     lack = ['The copy lacks %s.' % listed(lacks)] if lacks else []
-    if found.flaw and lacks:
-        return '\n'.join([not_tried(name, found.flaw), *lack])
     if found.flaw:
-        return '%s.\nThe present version passes on the same copy.' % found.flaw
+        return '\n'.join([found.flaw + '.', 'The present version passes on the same copy.', *lack])
     lines = ['The new version of %s %s on a copy%s.' % (
         name, 'starts' if found.unchecked else 'passes', data)]
     lines += ['%s took %s.' % (service, age(took_s))
               for service, took_s in sorted(found.took_s.items())]
+    lines += found.notes
     if found.unchecked:
         lines.append('Only the start of %s was tried: add a health check, or a command in the '
                      'label %s.' % (listed(found.unchecked), LABEL_TRY))

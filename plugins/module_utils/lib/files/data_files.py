@@ -140,6 +140,8 @@ class DataFiles:
                     parent = os.path.realpath(os.path.dirname(path)) + '/'
                     if parent.startswith(os.path.realpath(folder) + '/'):
                         make_parents(path)
+                        if os.path.islink(path):
+                            os.unlink(path)
                         members.extract(member, folder, numeric_owner=True)
         except OSError as exc:
             raise FilesError('%s cannot be written: %s' % (folder, exc)) from exc

@@ -37,7 +37,7 @@ _NO_RESOLVER = '192.0.2.1'
 _LAST = {'CpuShares': 128, 'OomScoreAdj': 1000}
 _DISK_WEIGHT = 50
 # All other options are dropped, so that an option of a newer Docker opens nothing.
-_KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'NanoCpus', 'CpuPeriod', 'CpuQuota',
+_KEPT = ('Memory', 'MemoryReservation', 'MemorySwap', 'CpuPeriod', 'CpuQuota',
          'PidsLimit', 'CapDrop', 'GroupAdd', 'Init', 'ReadonlyRootfs', 'ShmSize',
          'Tmpfs', 'Ulimits', 'Runtime')
 # Docker grants these anyway, so they only undo "cap_drop: ALL".
@@ -101,6 +101,9 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
         host = {key: before[key] for key in _KEPT if key in before}
         host.update({key: _SHARED + names[other] for key, other in _shared(before).items()
                      if other in names})
+        if before.get('NanoCpus'):
+            # The same limit, which Docker also accepts on a host with fewer cores.
+            host.update(CpuPeriod=100_000, CpuQuota=max(1000, before['NanoCpus'] // 10_000))
         if before.get('IpcMode') == 'shareable':
             host['IpcMode'] = 'shareable'
         has_network = host.setdefault('NetworkMode', network) == network

@@ -24,7 +24,7 @@ from ...errors import FilesError, HistoryError
 from ...lib.files.folders import parents
 from ...names import LABEL_MOVE, UP, is_one_off
 from ...workloads.code import CODE, SPARED
-from ...workloads.data import LAYER, VOLUME, Data, as_written, data_in, project_in
+from ...workloads.data import LAYER, VOLUME, Data, as_written, data_in, layer_of, project_in
 from ...workloads.file_versions import hidden, is_below
 from ...workloads.host_files import FILE, FOLDER, MISSING, HostFiles
 from ...workloads.local_data import LocalData, volume_names
@@ -266,6 +266,13 @@ class Places:
                 here = replace(each, container=(names or {}).get(each.container, each.container))
                 if layer := here.on_host(containers):
                     self._transfer.copy_back(path, layer)
+
+    def carry_layers(self, old: Sequence[Inspected], new: Sequence[Inspected]) -> None:
+        """Give containers that have never run the writable layers of those with their names."""
+        layers = {each['Name']: layer_of(each) for each in old}
+        for each in new:
+            if layers.get(each['Name']) and layer_of(each):
+                self._transfer.copy_back(layers[each['Name']], layer_of(each))
 
 
 def _named(kept: Collection[str], suffix: str) -> tuple[str, ...]:

@@ -32,6 +32,11 @@ from .places import Places
 _LEAST_MEMORY = 100 << 20
 
 
+def next_files_in(folder: str) -> str:
+    """As manifest.files_in, for the version that replaces that of the point."""
+    return files_in(posixpath.join(folder, 'next'))
+
+
 class Sandbox:
     """``name`` is that of the copy and its Compose project. Methods raise as the engine does.
 
@@ -104,7 +109,7 @@ class Sandbox:
 
         :param missing: mounted paths that get an empty folder, unless the Spec has them.
         """
-        root = files_in(posixpath.join(folder, 'next'))
+        root = next_files_in(folder)
         self._files.extract(base64.b64decode(spec.request['files']), root)
         for path in missing:
             if self._files.real(root + path).startswith(self._files.real(root) + '/'):

@@ -288,9 +288,11 @@ class Switch:
                                           {**entry.old_host_names, **entry.host_names},
                                           entry.staying)
         new = self._workloads.inspect(instance)
-        if entry.with_data and not entry.parts:
-            self._places.fill_layers(spec, self._folder_of(entry.id), new)
         former = [dict(each, Name='/' + entry.old[each['Id']]) for each in old]
+        if entry.parts:
+            self._places.carry_layers(former, new)
+        elif entry.with_data:
+            self._places.fill_layers(spec, self._folder_of(entry.id), new)
         former += [each for each in new if name_of(each) in entry.staying]
         entry = self._places.plan_data(entry, spec, new, former)
         self._journal.put(replace(entry, stage=PLACING, instance=instance))
