@@ -169,8 +169,7 @@ class Examiner:
             # First, because the present version's command may have written to its data too.
             has_commands = yield from self._run_commands(copy, request)
             after = stores_of(self._files, containers, folder)
-            if flaw := left_aside(self._files, stores, after, began_ns, replaced_ns,
-                                  set(map(service_of, containers))):
+            if flaw := left_aside(self._files, stores, after, began_ns, replaced_ns, containers):
                 raise _Bad(flaw)
             found.notes = remounted(stores, after)
             if not has_commands:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...data.history.manifest import files_in
@@ -67,15 +67,16 @@ def _databases(files: HostFiles, top: str) -> list[str]:
 
 
 def left_aside(files: HostFiles, before: Sequence[Store], after: Sequence[Store], began_ns: int,
-               replaced_ns: int, services: Collection[str]) -> str:
+               replaced_ns: int, containers: Sequence[Inspected]) -> str:
     """What a service uses in place of its data, for people; '' if it uses that.
 
     :param before, after: the Stores of the former containers, and of all present ones.
     :param began_ns: when the former version started. :param replaced_ns: when it had stopped.
-    :param services: those of the new version.
+    :param containers: all present ones.
     """
     known = {(each.key, each.is_database) for each in before}
-    mounted = [each.path for each in after]
+    mounted = [one['Source'] for each in containers for one in each['Mounts'] if one.get('Source')]
+    services = set(map(service_of, containers))
     for old in sorted(before, key=lambda each: not each.is_database):
         # A service may have got another name.
         new = [each for each in after if (each.key, each.is_database) not in known

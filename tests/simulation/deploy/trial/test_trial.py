@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.trial import AGAIN, FAILED, NOT_TRIED, ONLY, PASSED
 from simulator.fixtures.history import ROWS, running
-from simulator.fixtures.project import states
-from simulator.fixtures.supervision import COPIES, DB, WEB, Shop
+from simulator.fixtures.project import FOLDER, states
+from simulator.fixtures.supervision import CONFIG, COPIES, DB, WEB, Shop
 from simulator.fixtures.trial import Try, copies, db, service, web
 
 MIGRATED = {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
@@ -34,7 +34,7 @@ def test_a_good_version_passes_on_the_newest_data_of_a_backup_host_and_leaves_no
     assert (copy["HostConfig"]["CpuShares"], copy["HostConfig"]["Dns"]) == (128, ["192.0.2.1"])
     assert tried.result()[0] == PASSED
     assert (copies(shop.fleet), running(shop.host), shop.problems()) == ([], {DB: "db:1", WEB: "web:1"}, {})
-    assert tried.call("tried", ident=tried.ident)["is_current"]
+    assert tried.is_current
 
 
 def test_a_failure_is_one_problem_and_is_tried_again_only_on_request(shop):
@@ -58,9 +58,19 @@ def test_a_crash_within_the_time_of_monitor_is_a_failure(shop):
 def test_a_deployment_ends_the_problem_and_outdates_a_trial(shop):
     tried = Try(shop, web=web("broken:2"))
     assert "did not become healthy" in tried.result()[1]
+    tried = Try(shop, ONLY, web=web("web:2", deploy={"update_config": {"monitor": "60s"}}))
+    tried.reach("watching web")
     shop.up("web:3")
-    shop.fleet.run(40)
-    assert (shop.problems(), tried.call("tried", ident=tried.ident)["is_current"]) == ({}, False)
+    assert (tried.result()[0], tried.is_current, shop.problems()) == (PASSED, False, {})
+
+
+def test_an_edit_on_its_own_host_is_new_and_outdates_a_trial(shop):
+    assert Try(shop, web=web("web:1")).result() == (PASSED, "shop has nothing new to try.")
+    shop.host.host_files.edit(CONFIG, "edited")
+    tried = Try(shop, web=web("web:1"))
+    tried.reach("watching web")
+    shop.host.host_files.edit(CONFIG, "untried")
+    assert (tried.result()[0], tried.is_current) == (PASSED, False)
 
 
 def test_it_could_not_be_tried_if_the_present_version_fails_too():
@@ -70,8 +80,34 @@ def test_it_could_not_be_tried_if_the_present_version_fails_too():
     assert Try(shop, web=web("web:2")).result()[0] == NOT_TRIED
 
 
-def test_a_renamed_volume_has_failed(shop):
-    verdict, text = Try(shop, db=db("db:2", "other")).result()
+@pytest.mark.parametrize(("mounts", "verdict", "words"), [
+    ([], FAILED, "web no longer mounts the data in /uploads"), ([{"target": "/uplods"}], PASSED, "web has the data of /uploads in /uplods now"),
+    ([{"target": "/uploads", "read_only": True}], PASSED, "passes")], ids=["dropped", "mistyped", "read-only"])
+def test_a_service_does_not_lose_its_volume_silently(mounts, verdict, words):
+    shop = Shop(labels=COPIES, mounts=[{"Type": "volume", "Source": "shop_uploads", "Target": "/uploads"}])
+    shop.host.host_files.write("/var/lib/docker/volumes/shop_uploads/_data/photo", "first")
+    found = Try(shop, web=web("web:2", volumes=[{"type": "volume", "source": "uploads", **each} for each in mounts])).result()
+    assert (found[0], words in found[1]) == (verdict, True)
+
+
+def test_another_checkout_with_its_own_data_folder_has_failed():
+    shop = Shop(labels=COPIES, mounts=[{"Type": "bind", "Source": f"{FOLDER}/uploads", "Target": "/uploads"}])
+    for text in ("first", "second"):
+        shop.host.host_files.write(f"{FOLDER}/uploads/photo", text)
+        shop.up("web:1")
+        shop.fleet.run(70)
+    tried = Try(shop, folder=f"{FOLDER}-next", web=web("web:2", volumes=[{"type": "bind", "source": f"{FOLDER}-next/uploads", "target": "/uploads"}]))
+    verdict, text = tried.result()
+    assert (verdict, "the data in /uploads" in text) == (FAILED, True)
+
+
+def test_a_dependency_that_turns_unhealthy_has_failed_as_with_compose(shop):
+    found = Try(shop, db=db("broken:2"), web=web("web:2", depends_on={"db": {"condition": "service_healthy"}})).result()
+    assert (found[0], "so Compose would not start" in found[1]) == (FAILED, True)
+
+
+def test_a_renamed_volume_has_failed_whatever_the_copy_lacks(shop):
+    verdict, text = Try(shop, db=db("db:2", "other"), web=web("web:2", post_start=[{"command": ["true"]}])).result()
     assert (verdict, text.splitlines()[0]) == (FAILED, "db leaves the data in /var/lib/db aside, and begins with an empty volume in /var/lib/db.")
 
 

@@ -65,6 +65,36 @@ def test_a_shared_volume_needs_force_and_then_all_its_users_get_it():
     assert (restore_only(shop, "db", insists=True).outcome, data(shop)[0], shop.engine.inspect(WEB)["Id"] != before) == ("done", "first", True)
 
 
+def test_an_unhealthy_part_is_undone():
+    shop = with_point()
+    old, on_start = shop.engine.inspect(WEB)["Id"], shop.engine.on_start
+
+    def spoil(box):
+        on_start(box)
+        if box["Name"] == f"/{WEB}" and box["Id"] != old:
+            box["Config"]["Healthcheck"]["Test"] = ["CMD", "false"]
+
+    shop.engine.on_start = spoil
+    assert (restore_only(shop, "web").outcome, data(shop), states(shop.host)) == ("failed", ["second"] * 2, {DB: "running", WEB: "running"})
+    shop.fleet.run(70)
+    assert shop.problems() == {}
+
+
+def test_the_files_inside_a_replaced_container_stay():
+    def with_layer(box):
+        box["GraphDriver"] = {"Name": "overlay2", "Data": {"UpperDir": f"/var/lib/docker/overlay2/{box['Id'][:12]}/diff"}}
+        return box["Id"]
+
+    def key():
+        return shop.engine.inspect(DB)["GraphDriver"]["Data"]["UpperDir"] + "/etc/key"
+
+    shop = with_point()
+    make, shop.engine._make = shop.engine._make, lambda *given, **more: with_layer(shop.engine.boxes[make(*given, **more)])
+    with_layer(shop.engine.boxes[shop.engine.inspect(DB)["Id"]])
+    shop.host.host_files.write(before := key(), "of its first start")
+    assert (restore_only(shop, "db").outcome, key() != before, shop.host.host_files.content.get(key())) == ("done", True, "of its first start")
+
+
 def listed(shop):
     return [(each["name"], each["host"]) for each in shop.fleet["h3"].call("staging.info")["copies"]]
 

@@ -48,20 +48,20 @@ def now():
     ({DATA: ("index",)}, {"other": "/other"}, {"other": ("index",)}, "empty volume in /other"),
 ], ids=["same", "below", "new volume", "into its layer", "lost layer", "second file", "renamed file", "unused volume", "moved files"])
 def test_an_empty_begin_is_noticed_and_configuration_is_no_data(tmp_path, control, mounts, new, words):
-    def stores(layer, places):
+    def containers(layer, places):
         listed = [{"Source": str(tmp_path / source), "Destination": target, "RW": True} for source, target in {DATA: "/data", **places}.items()]
-        return stores_of(files, [{"Name": "/db", "Config": {}, "Mounts": listed, "GraphDriver": {"Name": "overlay2", "Data": {
-            "UpperDir": str(tmp_path / layer)}}}], str(tmp_path / "point"))
+        return [{"Name": "/db", "Config": {}, "Mounts": listed, "GraphDriver": {"Name": "overlay2", "Data": {"UpperDir": str(tmp_path / layer)}}}]
 
     files, began = HostFiles(str(tmp_path)), now()
     for folder, names in {OLD_FILES: ("db.conf",), "old layer": ("log",), **control}.items():
         write(tmp_path, folder, *names)
-    before = stores("old layer", {f"{OLD_FILES}/db.conf": "/db.conf"})
+    before = stores_of(files, containers("old layer", {f"{OLD_FILES}/db.conf": "/db.conf"}), str(tmp_path / "point"))
     shutil.rmtree(tmp_path / "old layer")
     replaced = now()
     for folder, names in {NEW_FILES: ("db.conf",), **new}.items():
         write(tmp_path, folder, *names)
-    found = left_aside(files, before, stores("new layer", {f"{NEW_FILES}/db.conf": "/db.conf", **mounts}), began, replaced, {"db"})
+    present = containers("new layer", {f"{NEW_FILES}/db.conf": "/db.conf", **mounts})
+    found = left_aside(files, before, stores_of(files, present, str(tmp_path / "point")), began, replaced, present)
     assert found.partition("begins with an ")[2] == words
 
 
