@@ -24,7 +24,7 @@ NAME, PORT = f"tried{os.getpid()}", 18480
 FOLDER, WORKER, STAGE = f"/srv/{NAME}", f"{REGISTRY}/{NAME}:stable", f"{NAME}-stage"
 TABLE = "create table if not exists orders (n int)"
 # By an address, by a name, and through its host.
-CALLS = "for to in $$OUTSIDE host.docker.internal; do echo mail | nc -w1 $$to $$CALLED; wget -T1 -qO- http://$$to:$$CALLED/hook; done"
+CALLS = "for to in $$OUTSIDE host.docker.internal; do echo mail | nc -w1 $$to $$CALLED; busybox timeout 2 wget -qO- http://$$to:$$CALLED/hook; done"
 
 
 def shop(outside):
@@ -190,7 +190,7 @@ class TestTrials:
 
     def test_a_version_that_needs_the_internet_could_not_be_tried(self, app):
         compose = json.loads(app.files["compose.yaml"])
-        compose["services"]["worker"]["command"] = ["sh", "-c", f"busybox nslookup {app.fleet[2].name} | grep ^Name && exec sleep $VERSION"]
+        compose["services"]["worker"]["command"] = ["sh", "-c", f"busybox nslookup {app.fleet[2].name} | grep answer && exec sleep $VERSION"]
         app.write("compose.online.yaml", json.dumps(compose))
         command = "ringfleet compose -f compose.online.yaml up -d worker"
         app.run(f"VERSION=1003 {command}")
@@ -211,7 +211,7 @@ class TestTrials:
         assert other.sh("ringfleet", "compose", "-p", STAGE, "exec", "-T", "worker", "sh", "-c", "echo $MODE") == "$tage\n"
         assert "ready to accept" in other.sh("ringfleet", "logs", STAGE)
         assert "may lead to its original" in app.run(f"ringfleet compose -p {STAGE} up -d", 2)
-        lookup = f"busybox nslookup {other.name} | grep -c ^Name"
+        lookup = f"busybox nslookup {other.name} | grep -c answer"
         assert [int(home.run_in(f"{each}-web-1", lookup)) > 0 for each in (NAME, STAGE)] == [True, False]
         real, copy = (home.inspect(f"{each}-worker-1") for each in (NAME, STAGE))
         for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "Memory ShmSize CapDrop Tmpfs Sysctls Init")):
@@ -257,7 +257,7 @@ def test_the_playbook_tries_files_and_refreshed_images_before_it_changes_any(fle
             output = site.deploy(fails=True)
             assert ("web has crashed" in output, "a-secret-key" in output, state()) == (True, False, before), output[-3000:]
             site.write("site/site.conf", "good")
-            host.sh("docker", "build", "-qt", f"{name}-next", "-", text=f"FROM {IMAGE}\nRUN rm /bin/grep\n")
+            host.sh("docker", "build", "-qt", f"{name}-next", "-", text=f"FROM {IMAGE}\nENTRYPOINT [\"false\"]\n")
             push(f"{name}-next", image)
             output = site.deploy("-e", "ringfleet_refresh=true", fails=True)
             assert ("web has crashed" in output, host.inspect(f"{name}-web-1")["Id"]) == (True, before[0]), output[-3000:]

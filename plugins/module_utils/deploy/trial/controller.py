@@ -216,9 +216,10 @@ class Updates:
         before = self._lookout.baseline(name, spec.digest, sorted({*row.stopped, *row.finished}))
         memory = next((each.memory_used for each in self._store.loads(self._host)
                        if each.name == name), 0)
-        return Order(name, self._host, architecture_of(self._engine),
-                     replace(before, starts={}).to_dict(), successor.to_dict(), row.data_since,
-                     listed(proposal.news) or 'its new configuration', memory=memory), spec, successor
+        order = Order(name, self._host, architecture_of(self._engine),
+                      replace(before, starts={}).to_dict(), successor.to_dict(), row.data_since,
+                      listed(proposal.news) or 'its new configuration', memory=memory)
+        return order, spec, successor
 
     def _digest(self, proposal: Proposal, successor: Successor) -> str:
         archive = base64.b64decode(successor.request['files'])
