@@ -156,7 +156,6 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import report
 from ..module_utils.rpc.client import argument_spec
-from ..module_utils.rpc.trial import MODES, ONLY
 
 # "Created", "Running" and "Healthy" are also printed for what has not changed.
 _ACTION = re.compile(
@@ -203,7 +202,7 @@ def compose(module: AnsibleModule) -> dict[str, Any]:
     params = module.params
     dry_run = ['--dry-run'] if module.check_mode else []
     commands = [[*dry_run, *command_of(params)]]
-    if params['state'] == 'restarted' and params.get('trial') != ONLY:
+    if params['state'] == 'restarted' and params.get('trial') != 'only':
         commands.append([*dry_run, 'restart', *params['services']])
     about: dict[str, Any] = {}
     if params['state'] == 'stopped':
@@ -274,7 +273,8 @@ def main() -> None:
             remove_orphans={'type': 'bool', 'default': False},
             wait={'type': 'bool', 'default': False},
             copy={'type': 'str', 'choices': ['auto', 'always', 'never'], 'default': 'auto'},
-            trial={'type': 'str', 'choices': [*MODES, 'never'], 'default': 'never'},
+            trial={'type': 'str', 'default': 'never',
+                   'choices': ['required', 'only', 'again', 'if-possible', 'never']},
         ),
         supports_check_mode=True,
     )

@@ -84,7 +84,7 @@ class TriedUp:
         arguments, project, sent = self._arguments, self._project, self._would_send()
         with self._progress.waiting('the images'):
             trial.images.provide(arguments)
-            trial.images.pin_others(arguments.value('--pull') != 'never')
+            trial.images.pin_others()
         changed = changes.changing(self._docker, selected, arguments) | trial.with_new_images()
         present = set(changes.existing(self._docker, project.name).values())
         removed = present - project.config['services'].keys() if (

@@ -49,7 +49,7 @@ def other_version(client: Client, arguments: Namespace,
             trial.images.provide(parse(['--build']))
         except ComposeEnded as exc:
             raise EngineError('No copy was made, because a build has failed') from exc
-        trial.images.pin_others(True)
+        trial.images.pin_others()
         proposal = trial.proposal(docker.folder, trial.images.names)
 
         def deploy() -> history.Answer:

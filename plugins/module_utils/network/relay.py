@@ -14,7 +14,7 @@ import socket
 import threading
 from collections.abc import Callable
 
-from ..errors import NetworkError, RingfleetError
+from ..errors import EngineError, NetworkError
 from .kernel import netns
 
 ADDRESS = '127.0.0.1'
@@ -56,7 +56,7 @@ class Relay:
     def _serve(self, client: socket.socket) -> None:
         try:
             # The client sees the end of its connection, as with any server that is down.
-            with client, contextlib.suppress(OSError, RingfleetError):
+            with client, contextlib.suppress(OSError, EngineError, NetworkError):
                 pid, address, port = self._target()
                 with netns.entered(pid):
                     server = socket.socket()

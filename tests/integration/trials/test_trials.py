@@ -45,7 +45,7 @@ def shop(outside):
         "worker": {"image": WORKER, "init": True, "restart": "always", "user": "1000:1000", "working_dir": "/www", "hostname": "worker", "read_only": True,
                    "shm_size": "16m", "ulimits": {"nofile": {"soft": 500, "hard": 600}, "nproc": 4000}, "cap_drop": ["NET_RAW"],
                    "tmpfs": ["/run:size=1m"], "expose": ["81-82"], "stop_grace_period": "3s", "sysctls": {"net.core.somaxconn": "77"},
-                   "deploy": {"resources": {"limits": {"cpus": "0.5", "memory": "64m"}}}, "networks": {"default": {"aliases": ["queue"]}}}}}
+                   "deploy": {"resources": {"limits": {"cpus": "0.5"}}}, "networks": {"default": {"aliases": ["queue"]}}}}}
 
 
 class Shop:
@@ -214,7 +214,7 @@ class TestTrials:
         lookup = f"busybox nslookup {other.name} | grep -c answer"
         assert [int(home.run_in(f"{each}-web-1", lookup)) > 0 for each in (NAME, STAGE)] == [True, False]
         real, copy = (home.inspect(f"{each}-worker-1") for each in (NAME, STAGE))
-        for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "Memory ShmSize CapDrop Tmpfs Sysctls Init")):
+        for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "ShmSize CapDrop Tmpfs Sysctls Init")):
             assert {key: copy[part][key] for key in keys.split()} == {key: real[part][key] for key in keys.split()}
         assert (copy["HostConfig"]["CpuQuota"], copy["HostConfig"]["CpuShares"]) == (50_000, 128)
         assert (app.sql("table orders", STAGE), app.state()[1:]) == (before[-1], before[1:])

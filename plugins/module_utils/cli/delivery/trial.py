@@ -16,6 +16,7 @@ from ...lib.files import archive
 from ...rpc.client import Client
 from ...rpc.trial import NOT_TRIED, ONLY, PASSED, Proposal
 from ..compose_words import split
+from ..deploy.arguments import parse
 from ..deploy.docker import Config, Docker
 from ..deploy.trial import Trial
 from .folder import Folder
@@ -54,7 +55,8 @@ class TriedDelivery:
     def allows(self, found: Plan) -> bool:
         """Whether the delivery goes on. The tags have then moved. :raises EngineError: it fails."""
         request, trial = self._request, self._trial
-        trial.images.pin_others(True)
+        trial.images.provide(parse(['--no-build']))
+        trial.images.pin_others()
         if not any(found.services.values()):
             self.settle()
         else:

@@ -40,9 +40,12 @@ def digest_of(layers: Sequence[str], options: Mapping[str, Any]) -> str:
     return hashlib.sha256(json.dumps([layers, options], sort_keys=True).encode()).hexdigest()[:12]
 
 
-def due(docker: Docker, config: Config,
-        arguments: Arguments) -> tuple[list[str], dict[str, str], list[str]]:
-    """(the services that "up" would pull, {service: its pull policy}, those without an image)."""
+def due(docker: Docker, config: Config, arguments: Arguments,
+        has_periods: bool = True) -> tuple[list[str], dict[str, str], list[str]]:
+    """(the services that "up" would pull, {service: its pull policy}, those without an image).
+
+    :param has_periods: otherwise a policy such as "weekly" is always due.
+    """
     services = {name: each for name, each in config['services'].items() if 'provider' not in each}
     policies = {name: 'build' if 'build' in each and arguments.has('--build') else (
         arguments.value('--pull') or each.get('pull_policy', ''))
@@ -50,7 +53,7 @@ def due(docker: Docker, config: Config,
     missing = _missing(docker, config, services)
     pulled = [name for name, policy in policies.items()
               if services[name].get('image') and policy not in _NO_PULL
-              if name in missing or _is_due(docker, services[name]['image'], policy)]
+              if name in missing or _is_due(docker, services[name]['image'], policy, has_periods)]
     # One service may use the image that another one builds.
     buildable = {image_of(config, name) for name in services if 'build' in services[name]}
     pulled = [name for name in pulled
@@ -106,11 +109,11 @@ def contexts(docker: Docker, config: Config, words: Words) -> list[str]:
     return sorted(found)
 
 
-def _is_due(docker: Docker, image: str, policy: str) -> bool:
+def _is_due(docker: Docker, image: str, policy: str, has_periods: bool) -> bool:
     """Whether an image is pulled again. Before Compose 5.5, only "up" knows periods."""
     period = re.findall(r'(\d+)([wdhms])', _PERIODS.get(policy, policy))
-    if not period:
-        return policy == 'always'
+    if not (period and has_periods):
+        return bool(period) or policy == 'always'
     tagged = docker.ask('image', 'inspect', '--format={{.Metadata.LastTagTime.Unix}}', '--', image)
     period_s = sum(int(count) * _UNITS_S[unit] for count, unit in period)
     return bool(tagged.returncode) or time.time() > int(tagged.stdout) + period_s

@@ -41,7 +41,8 @@ class Pinned:
 
     def provide(self, arguments: Arguments) -> None:
         """Pull and build what "up" would."""
-        pulled, policies, missing = images.due(self._docker, self._config, arguments)
+        # A period counts from the last tagging, and so would begin again with each trial.
+        pulled, policies, missing = images.due(self._docker, self._config, arguments, False)
         self.pull(pulled)
         built = [name for name, policy in policies.items()
                  if 'build' in self._config['services'][name] and not arguments.has('--no-build')
@@ -72,15 +73,17 @@ class Pinned:
         self._run('pull', '--quiet', *['--platform=%s' % platform] * bool(platform), '--', image)
         self._pin(service, image)
         # In that store, a name with a digest would keep "docker image prune" from the image.
-        if image != self._own[service] and 'containerd' in self._docker.ask(
+        # Its removal would also take a tag that another command has just moved there.
+        tags = self._found[self.names[service]].get('RepoTags') or ()
+        is_alone = all(each.startswith(IMAGES + ':') or '@' in each for each in tags)
+        if image != self._own[service] and is_alone and 'containerd' in self._docker.ask(
                 'info', '--format={{json .DriverStatus}}').stdout:
-            self._run('rmi', '--', image)
+            # Another trial may have removed it.
+            self._docker.ask('rmi', '--', image)
 
-    def pin_others(self, may_pull: bool) -> None:
+    def pin_others(self) -> None:
         """Give all other images their temporary names."""
         for name, image in self._own.items():
-            if self.names[name] not in self._found and may_pull and not self._inspect(image):
-                self.pull([name])
             if self.names[name] not in self._found:
                 self._pin(name, image)
 

@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from ...errors import RingfleetError
+from ...errors import EngineError, StoreError, WatcherUnavailable
 from ...names import LABEL_ONEOFF, LABEL_PROJECT, LABEL_SERVICE
 from ...rpc.client import Client
 from ...rpc.operation_record import TRIAL, Operation
@@ -68,7 +68,7 @@ class Trial:
         with open(writes, 'wb') as pipe:
             yield self
             # The other process tries again.
-            with contextlib.suppress(RingfleetError):
+            with contextlib.suppress(EngineError, StoreError, WatcherUnavailable):
                 self._end()
                 pipe.write(b'.')
 

@@ -22,8 +22,8 @@ from ...lib.clock import Clock
 from ...lib.outcome import Step
 from ...lib.texts import age, listed
 from ...lib.workers import Workers
-from ...names import LABEL_TRY, LABEL_TRY_TIMEOUT, UP
-from ...notation import duration_s, unquoted
+from ...names import LABEL_TRY, LABEL_TRY_TIMEOUT, LABEL_VOLUMES, UP
+from ...notation import duration_s, unquoted, word
 from ...operations.steps import Progress, Steps, Wait
 from ...rpc.deployment import HEALTHY
 from ...runner.restore.cut_off import names_in
@@ -31,6 +31,7 @@ from ...runner.restore.first_start import FirstStart
 from ...runner.restore.sandbox import Sandbox
 from ...runner.starter import Starter
 from ...workloads.host_files import HostFiles
+from ...workloads.mounts import EMPTY
 from ...workloads.relocated import Request
 from ...workloads.start_order import conditions, jobs_of, levels
 from ..policy import UpdatePolicy, policy_of
@@ -144,7 +145,9 @@ class Examiner:
         """Replace containers as Compose would. :param began_ns: when ``control`` began."""
         found, request = Finding(), successor.request
         yield Progress('deploying the new version to the copy', True)
-        stores = stores_of(self._files, self._lookout.containers(copy), folder)
+        disposable = {service_in(each) for each in request['containers']
+                      if word(each['config']['Labels'].get(LABEL_VOLUMES, '')) == EMPTY}
+        stores = stores_of(self._files, self._lookout.containers(copy), folder, disposable)
         spec = Spec(request, '', {**present.spec.images, **{
             name: ImageIdentity.from_dict(each) for name, each in successor.images.items()}})
         self._sandbox.remove_all_but(copy, spec, successor.new)
@@ -168,7 +171,7 @@ class Examiner:
             containers = self._lookout.containers(copy)
             # First, because the present version's command may have written to its data too.
             has_commands = yield from self._run_commands(copy, request)
-            after = stores_of(self._files, containers, folder)
+            after = stores_of(self._files, containers, folder, disposable)
             if flaw := left_aside(self._files, stores, after, began_ns, replaced_ns, containers):
                 raise _Bad(flaw)
             found.notes = remounted(stores, after)

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from ...data.history.manifest import files_in
@@ -18,6 +18,7 @@ from ...workloads.file_versions import is_below
 from ...workloads.host_files import FILE, HostFiles
 from ..supervision.baseline import service_of
 
+_IN_LAYER = '. Put it into a volume, or if it may be lost, add the label ringfleet.volumes=empty'
 _BESIDE = ('', '-wal', '-shm', '-journal')
 
 
@@ -36,12 +37,16 @@ class Store:
     is_in_layer: bool
 
 
-def stores_of(files: HostFiles, containers: Sequence[Inspected], folder: str) -> list[Store]:
-    """Those of some containers. A database server is its folder. :param folder: of the copy."""
+def stores_of(files: HostFiles, containers: Sequence[Inspected], folder: str,
+              disposable: Collection[str] = ()) -> list[Store]:
+    """Those of some containers. A database server is its folder.
+
+    :param folder: of the copy. :param disposable: the services with ringfleet.volumes=empty.
+    """
     folder = files.real(folder)
     roots, found = (files_in(folder), next_files_in(folder)), []
     for container in containers:
-        layer = layer_of(container)
+        layer = '' if service_of(container) in disposable else layer_of(container)
         places = {each['Source']: each['Destination'] for each in container.get('Mounts') or ()
                   if each.get('RW') and each.get('Source')}
         for top, inside in {**places, **({layer: ''} if layer else {})}.items():
@@ -77,22 +82,28 @@ def left_aside(files: HostFiles, before: Sequence[Store], after: Sequence[Store]
     known = {(each.key, each.is_database) for each in before}
     mounted = [one['Source'] for each in containers for one in each['Mounts'] if one.get('Source')]
     services = set(map(service_of, containers))
+    used = [each for each in before if each.is_data and _is_used(files, each, replaced_ns)]
+    with_database = {each.service for each in used if each.is_database}
     for old in sorted(before, key=lambda each: not each.is_database):
+        if not old.is_data or old in used:
+            continue
+        was_written = old.is_in_layer or _is_used(files, old, began_ns)
+        # Such as a backup, beside the database that both versions use.
+        if old.is_database and not was_written and old.service in with_database:
+            continue
         # A service may have got another name.
         new = [each for each in after if (each.key, each.is_database) not in known
                if each.service == old.service or old.service not in services]
         is_unmounted = not (old.is_in_layer or any(
             is_below(old.path, (each,)) or is_below(each, (old.path,)) for each in mounted))
-        if not (old.is_data and (new or is_unmounted)) or _is_used(files, old, replaced_ns):
-            continue
-        was_written = not old.is_database and files.changed_since(old.path, began_ns)
         for each in sorted(new, key=lambda one: not one.is_database):
             has_its_place = each.inside == old.inside and not is_below(old.path, mounted)
             if has_its_place or old.is_database and each.is_database or (
-                    was_written and _has_content(files, each.path) and each.key == each.path):
-                return '%s leaves the data in %s aside, and begins with an empty %s in %s' % (
+                    was_written and not old.is_database and each.key == each.path and (
+                        _has_content(files, each.path))):
+                return '%s leaves the data in %s aside, and begins with an empty %s in %s%s' % (
                     each.service, old.inside, 'database' if each.is_database else 'volume',
-                    each.inside)
+                    each.inside, _IN_LAYER * old.is_in_layer)
         if is_unmounted and old.service in services:
             return '%s no longer mounts the data in %s' % (old.service, old.inside)
     return ''

@@ -182,7 +182,8 @@ def _inherited(before: Request, new: Sequence[Request], images: Mapping[str, Req
         declared = (images[container['config']['Image']].get('Config') or {}).get('Volumes') or ()
         mounts = {posixpath.normpath(each['Target']): each
                   for each in container['config']['HostConfig']['Mounts']}
-        return {path for path in (*map(posixpath.normpath, declared), *mounts)
+        # Compose compares the paths as they are, so "VOLUME /data/" begins empty.
+        return {path for path in (*declared, *mounts)
                 if path not in mounts or (
                     mounts[path]['Type'] == 'volume' and not mounts[path]['Source'])}
 

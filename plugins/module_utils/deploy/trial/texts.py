@@ -28,9 +28,9 @@ def not_tried(name: str, why: str) -> str:
 
 def control_failed(name: str, found: Finding, lacks: Sequence[str]) -> str:
     """The present version does not run on the copy."""
-    return '%s\nA copy has no %s.' % (
+    return '%s\nThe copy lacks %s.' % (
         not_tried(name, 'its present version fails on the copy too, where ' + found.flaw),
-        listed(['way out', *lacks]).replace(' and ', ' or '))
+        listed(['a way out', *lacks]))
 
 
 def judged(name: str, found: Finding, lacks: Sequence[str], data: str) -> str:

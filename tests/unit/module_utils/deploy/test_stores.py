@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import sqlite3
 import time
@@ -44,9 +45,10 @@ def now():
     ({"old layer": ("app.db",)}, {}, {"new layer": ("app.db",)}, "empty database in /app.db"),
     ({DATA: ("app.db",)}, {}, {DATA: ("app.db", "jobs.db")}, ""),
     ({DATA: ("app.db",)}, {}, {DATA: ("renamed.db",)}, "empty database in /data/renamed.db"),
+    ({DATA: ("app.db",), f"{DATA}/backups": ("1.db",)}, {}, {DATA: ("app.db", "backups/2.db")}, ""),
     ({DATA: ("dump.rdb",)}, {"logs": "/logs"}, {}, ""),
     ({DATA: ("index",)}, {"other": "/other"}, {"other": ("index",)}, "empty volume in /other"),
-], ids=["same", "below", "new volume", "into its layer", "lost layer", "second file", "renamed file", "unused volume", "moved files"])
+], ids=["same", "below", "new volume", "into its layer", "lost layer", "second file", "renamed file", "backup", "unused volume", "moved files"])
 def test_an_empty_begin_is_noticed_and_configuration_is_no_data(tmp_path, control, mounts, new, words):
     def containers(layer, places):
         listed = [{"Source": str(tmp_path / source), "Destination": target, "RW": True} for source, target in {DATA: "/data", **places}.items()]
@@ -55,6 +57,8 @@ def test_an_empty_begin_is_noticed_and_configuration_is_no_data(tmp_path, contro
     files, began = HostFiles(str(tmp_path)), now()
     for folder, names in {OLD_FILES: ("db.conf",), "old layer": ("log",), **control}.items():
         write(tmp_path, folder, *names)
+    if (dormant := tmp_path / DATA / "backups/1.db").exists():
+        os.utime(dormant, (0, 0))
     before = stores_of(files, containers("old layer", {f"{OLD_FILES}/db.conf": "/db.conf"}), str(tmp_path / "point"))
     shutil.rmtree(tmp_path / "old layer")
     replaced = now()
@@ -62,7 +66,7 @@ def test_an_empty_begin_is_noticed_and_configuration_is_no_data(tmp_path, contro
         write(tmp_path, folder, *names)
     present = containers("new layer", {f"{NEW_FILES}/db.conf": "/db.conf", **mounts})
     found = left_aside(files, before, stores_of(files, present, str(tmp_path / "point")), began, replaced, present)
-    assert found.partition("begins with an ")[2] == words
+    assert found.partition("begins with an ")[2].partition(". ")[0] == words
 
 
 def test_new_files_are_not_written_through_the_links_of_old_ones(tmp_path):
