@@ -57,7 +57,7 @@ class TriedDelivery:
         request, trial = self._request, self._trial
         trial.images.provide(parse(['--no-build']))
         trial.images.pin_others()
-        if not any(found.services.values()):
+        if not found.runs_compose:
             self.settle()
         else:
             result = trial.run(self._proposal(found), request.trial, True)
@@ -89,7 +89,9 @@ class TriedDelivery:
                  for path, whole in written.items()
                  for user, group in [folder.owner(path) or (0, 0)]}
         removed = [name for name, change in found.services.items() if change == REMOVED]
-        changed = [name for name, change in found.services.items() if change not in ('', REMOVED)]
+        # After an unfinished delivery, the files do not show what the containers have.
+        changed = [name for name, change in found.services.items()
+                   if change != REMOVED and (change or found.is_retry)]
         return replace(self._trial.proposal(request.folder, changed), removed=removed,
                        archive=base64.b64encode(archive.of_contents(files)).decode('ascii'),
                        gone=sorted(gone.values()))

@@ -154,6 +154,7 @@ class StagingApi:
             name, present, folder, successor, self._lookout.baseline(name, '', ()),
             now_ns(self._clock))
         lack = ' The copy lacks %s.' % listed(successor.lacks) if successor.lacks else ''
+        lack += ' Note that %s.' % successor.obstacle if successor.obstacle else ''
         if found.flaw:
             return Ending('%s has got the other version, but %s.%s "ringfleet logs %s" shows more.'
                           % (name, found.flaw, lack, name), FAILED)

@@ -27,7 +27,6 @@ from ...lib.notes import Notes
 from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.texts import listed
-from ...lib.timestamps import time_of
 from ...model import WorkloadRow
 from ...names import LABEL_PROJECT, LABEL_STANDBY, WITNESS
 from ...operations.runner import OperationRunner
@@ -165,24 +164,21 @@ class Updates:
         private.revision, version, last = row.revision, '', self._refusal(row)
         if self._is_new(row):
             return texts.ending(NEW, '%s is new, so there is no data to try it on.' % name)
-        is_same = not (proposal.changed or proposal.removed or proposal.archive or proposal.gone)
-        nothing = texts.ending(PASSED, '%s has nothing new to try.' % name)
         try:
-            order, spec, successor = self._order(row, proposal)
-        except (HistoryError, FilesError) as exc:
-            ending = nothing if is_same else texts.ending(NOT_TRIED,
-                                                          texts.not_tried(name, str(exc)))
-        else:
+            spec = self._present(row)
+            successor = self._successors.of(spec, proposal)
             version = self._digest(proposal, successor)
+            order = self._order(row, spec, proposal, successor)
+        except (HistoryError, FilesError) as exc:
+            ending = texts.ending(NOT_TRIED, texts.not_tried(name, str(exc)))
+        else:
             private.has_files = lambda: version == self._digest(
                 proposal, self._successors.of(spec, proposal))
-            if last and last.version == version and mode not in (AGAIN, ONLY):
+            if order and last and last.version == version and mode not in (AGAIN, ONLY):
                 self._record.put(name, replace(last, is_problem=is_unwatched).to_dict())
-                return texts.ending(FAILED, 'This version has failed its trial at %s: %s\n'
-                                    'The mode "again" (--try=again) repeats the trial.' % (
-                                        time_of(last.at), last.text.partition('\n')[0]))
-            ending = nothing if is_same and not successor.is_edited else (
-                yield from self._try(row, order, private))
+                return texts.ending(FAILED, texts.failed_before(last.at, last.text))
+            ending = (yield from self._try(row, order, private)) if order else (
+                texts.ending(PASSED, '%s has nothing new to try.' % name))
         verdict = ending.result['verdict']
         if may_deploy(verdict, AGAIN if mode == ONLY else mode):
             self.forget(name)
@@ -199,27 +195,35 @@ class Updates:
         return not (self._engine.matching(LABEL_PROJECT, name) or (
             self._engine.volume_names(LABEL_PROJECT, name)))
 
-    def _order(self, row: WorkloadRow, proposal: Proposal) -> tuple[Order, Spec, Successor]:
+    def _present(self, row: WorkloadRow) -> Spec:
         name = row.name
         if self._has_replicas(name):
             raise HistoryError('it has replicas')
         if row.owner != self._host or not row.spec_hash or row.change:
             raise HistoryError('the fleet does not run it now, or a deployment of it is open')
-        spec = kept(self._store, self._key, name, row.spec_hash)
+        spec: Spec = kept(self._store, self._key, name, row.spec_hash)
         # The files of this host may have been edited for the new version.
         deployed = kept(self._store, self._key, name,
                         self._supervisor.deployed_spec(row) or row.spec_hash)
-        spec = deployed if data_in(deployed.request) == data_in(spec.request) else spec
+        return deployed if data_in(deployed.request) == data_in(spec.request) else spec
+
+    def _order(self, row: WorkloadRow, spec: Spec, proposal: Proposal,
+               successor: Successor) -> Order | None:
+        """None if nothing is new. :raises HistoryError: it cannot be tried."""
+        name = row.name
+        if not any((proposal.changed, proposal.removed, proposal.archive, proposal.gone,
+                    successor.is_edited)):
+            return None
+        if successor.obstacle:
+            raise HistoryError(successor.obstacle)
         if data_in(spec.request) and not standby_s(spec.labels):
             raise HistoryError('its data has no copies', 'Add the label %s=15m.' % LABEL_STANDBY)
-        successor = self._successors.of(spec, proposal)
         before = self._lookout.baseline(name, spec.digest, sorted({*row.stopped, *row.finished}))
         memory = next((each.memory_used for each in self._store.loads(self._host)
                        if each.name == name), 0)
-        order = Order(name, self._host, architecture_of(self._engine),
-                      replace(before, starts={}).to_dict(), successor.to_dict(), row.data_since,
-                      listed(proposal.news) or 'its new configuration', memory=memory)
-        return order, spec, successor
+        return Order(name, self._host, architecture_of(self._engine),
+                     replace(before, starts={}).to_dict(), successor.to_dict(), row.data_since,
+                     listed(proposal.news) or 'its new configuration', memory=memory)
 
     def _digest(self, proposal: Proposal, successor: Successor) -> str:
         archive = base64.b64decode(successor.request['files'])

@@ -17,7 +17,7 @@ from ...engine.create_request import name_of
 from ...engine.health import STARTING, UNHEALTHY, has_check, health_of
 from ...engine.images import ImageIdentity
 from ...engine.interface import Engine, Inspected
-from ...errors import EngineError, EngineUnavailable, HistoryError
+from ...errors import EngineError, EngineUnavailable, HistoryError, NoSuchContainer
 from ...lib.clock import Clock
 from ...lib.outcome import Step
 from ...lib.texts import age, listed
@@ -122,7 +122,7 @@ class Examiner:
                 yield from self._sandbox.run(copy, present, folder)
             except HistoryError as exc:
                 raise self._unhealthy(copy, exc) from exc
-            except EngineUnavailable:
+            except (EngineUnavailable, NoSuchContainer):
                 raise
             except EngineError as exc:
                 raise _Bad('Docker cannot start it', exc.message) from exc
@@ -157,7 +157,7 @@ class Examiner:
             instance = self._sandbox.add(copy, spec, folder, successor.new, successor.missing)
             try:
                 yield from self._start(copy, instance, new, successor, before, found)
-            except EngineUnavailable:
+            except (EngineUnavailable, NoSuchContainer):
                 raise
             except EngineError as exc:
                 # As with a command that its image lacks.

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...cluster.spec_store import Spec
+from ...engine.create_request import ports_of
 from ...engine.images import identity_of
 from ...engine.interface import Engine
 from ...errors import HistoryError, NoSuchVolume
@@ -43,8 +44,11 @@ class Successor(FromDict):
     missing: Sequence[str] = ()
     # For people: what only the new version has, and a copy lacks.
     lacks: Sequence[str] = ()
-    # Whether it has other files in the project's folder.
+    # Whether it has other files in the project's folder, or for a migration. Certificates elsewhere
+    # are renewed without a deployment.
     is_edited: bool = False
+    # Why a copy cannot show what it would do, or ''.
+    obstacle: str = ''
 
 
 def service_of(container: Request) -> str:
@@ -64,14 +68,16 @@ class Successors:
         self._files = records
 
     def of(self, present: Spec, proposal: Proposal, is_staging: bool = False) -> Successor:
-        """:raises HistoryError, FilesError: a copy cannot show what the new version would do."""
+        """:raises HistoryError, FilesError: its files cannot be brought to a copy."""
         before, services = present.request, proposal.model['services']
         names = {_place_of(each): each['name'] for each in before['containers']}
-        wanted = {(name, number): names.get((name, number)) or each.get('container_name') or (
-            '%s-%s-%d' % (before['name'], name, number))
+        aliases = {(name, number): each.get('container_name') or '%s-%s-%d' % (
+            before['name'], name, number)
             for name, each in services.items() for number in range(1, scale_of(each) + 1)}
+        # Anonymous volumes are known by the present names.
+        wanted = {place: names.get(place, alias) for place, alias in aliases.items()}
         first = {name: each for (name, number), each in {**names, **wanted}.items() if number == 1}
-        containers = [{'name': name, **described(proposal, *place, first)}
+        containers = [{'name': name, 'alias': aliases[place], **described(proposal, *place, first)}
                       for place, name in wanted.items()]
         volumes = [{'Name': each['name'], 'DriverOpts': each.get('driver_opts', {})}
                    for each in proposal.model.get('volumes', {}).values()]
@@ -84,8 +90,7 @@ class Successors:
         changed = _replaced(proposal, {service_of(each) for each in containers if any(
             is_below(path, paths[each['name']]) for path in edited)})
         new = [each for each in containers if service_of(each) in changed]
-        if hooked := sorted(name for name in changed if services[name].get('pre_start')):
-            raise HistoryError('a copy cannot run the pre_start hooks of %s' % listed(hooked))
+        hooked = sorted(name for name in changed if services[name].get('pre_start'))
         images = {each['config']['Image']: self._engine.image(each['config']['Image'])
                   for each in new}
         staying = [each for each in before['containers']
@@ -94,7 +99,7 @@ class Successors:
             containers=[*staying, *new], volumes=[*before['volumes'], *volumes], project=[],
             data=_inherited(before, new, images, proposal.renews_volumes))
         lacks = [*(each for each in needs(request) if each not in needs(before)),
-                 *self._unknown_volumes(before, new),
+                 *self._unknown_volumes(before, new), *_new_ports(before, services, changed),
                  *('the post_start hooks of %s' % name for name in sorted(changed)
                    if services[name].get('post_start'))]
         return Successor(
@@ -102,8 +107,9 @@ class Successors:
             {name: identity_of(each).to_dict() for name, each in images.items()},
             {name: services[name]['deploy']['update_config'] for name in changed
              if 'update_config' in services[name].get('deploy', {})}, missing, lacks,
-            any(is_below(path, (proposal.folder,)) and is_below(path, mounted)
-                for path in edited for mounted in paths.values()))
+            any(is_below(path, (proposal.folder,)) or service_of(each) in _jobs(services)
+                for each in new for path in edited if is_below(path, paths[each['name']])),
+            'a copy cannot run the pre_start hooks of %s' % listed(hooked) if hooked else '')
 
     def _with_files(self, before: Request, proposal: Proposal,
                     paths: Collection[str]) -> tuple[Request, list[str]]:
@@ -164,12 +170,23 @@ def _paths_of(container: Request, volumes: Sequence[Request]) -> list[str]:
     return [posixpath.normpath(each) for each in sources if each.startswith('/')]
 
 
+def _new_ports(before: Request, services: Request, changed: Collection[str]) -> list[str]:
+    """Something else may have them on the application's host."""
+    known = {port.rpartition(':')[2] for each in before['containers'] for port in ports_of(each)}
+    wanted = {'%s/%s' % (each['published'], each.get('protocol', 'tcp')) for name in changed
+              for each in services[name].get('ports', ()) if each.get('published')}
+    return ['the new port %s' % each for each in sorted(wanted - known)]
+
+
+def _jobs(services: Request) -> set[str]:
+    return {name for each in services.values() for name, one in each.get('depends_on', {}).items()
+            if one.get('condition') == COMPLETED}
+
+
 def _replaced(proposal: Proposal, with_other_files: Collection[str]) -> set[str]:
     """The services that get new containers. Compose also runs each migration again."""
     services = proposal.model['services']
-    found = {*proposal.changed, *with_other_files, *(
-        name for each in services.values() for name, one in each.get('depends_on', {}).items()
-        if one.get('condition') == COMPLETED)}
+    found = {*proposal.changed, *with_other_files, *_jobs(services)}
     for _round in services:
         found.update(name for name, each in services.items() if borrowed_from(each) & found)
     return found.intersection(services)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...lib.texts import age, listed
+from ...lib.timestamps import time_of
 from ...names import LABEL_TRY
 from ...operations.steps import Ending
 from ...rpc import operation_record
@@ -24,6 +25,12 @@ def ending(verdict: str, text: str) -> Ending:
 def not_tried(name: str, why: str) -> str:
     """A trial could not begin."""
     return '%s could not be tried: %s.' % (name, why.rstrip('.'))
+
+
+def failed_before(at: int, text: str) -> str:
+    """A version is not tried again. :param at, text: of its last trial."""
+    return 'This version has failed its trial at %s: %s\n%s' % (
+        time_of(at), text.splitlines()[0], 'The mode "again" (--try=again) repeats the trial.')
 
 
 def control_failed(name: str, found: Finding, lacks: Sequence[str]) -> str:

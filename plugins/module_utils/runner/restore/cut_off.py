@@ -121,8 +121,9 @@ def cut_off(request: Request, name: str, folder: str, images: Mapping[str, Reque
             Labels=_labels(each, name, (image.get('Config') or {}).get('Labels') or {}),
             Env=[one for one in config.get('Env') or ()
                  if one.partition('=')[0] not in _FOR_PROXIES])
-        aliases = {each['name'], *(alias for endpoint in (each.get('networks') or {}).values()
-                                   for alias in endpoint.get('Aliases') or ())}
+        aliases = {each.get('alias', each['name']), *(
+            alias for endpoint in (each.get('networks') or {}).values()
+            for alias in endpoint.get('Aliases') or ())}
         containers.append({
             'name': names[each['name']], 'config': config, 'copied': each['copied'],
             'networks': {network: {'Aliases': sorted(aliases)}} if has_network else {}})

@@ -31,7 +31,7 @@ from ...errors import HistoryError, OperationRefused, RingfleetError
 from ...lib.texts import listed
 from ...lib.timestamps import time_of
 from ...model import WorkloadRow
-from ...names import LABEL_PROJECT, LABEL_SERVICE
+from ...names import LABEL_CONFIG_HASH, LABEL_PROJECT, LABEL_SERVICE
 from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.operation_record import (
@@ -225,15 +225,17 @@ class Restorer:
         present, head = kept(self._store, self._key, name, before.spec_hash), (
             self._timelines.read(name).head)
         part = part_of(present.request, services, point, head, insists)
+        found_before = self._containers_of(present)
         found = yield from self.fetch(point, history, folder, bool(until))
         if until:
             yield from self.replay(with_streams_of(point, part.containers), found.spec, folder,
                                    until, history)
         yield Progress('bringing the files to their disks')
-        row, here = self._row(name), {each.name: each.id for each in self._engine.containers()}
+        row, here = self._row(name), self._containers_of(present)
         others = {each['name'] for each in present.request['containers']} - set(part.containers)
         if (row.owner, row.instance, row.revision, row.change) != (
-                self._host, before.instance, before.revision, '') or others - here.keys():
+                self._host, before.instance, before.revision, '') or here != found_before or (
+                len(here) < len(present.configs)):
             raise HistoryError('Application %s was not restored: it has moved or was deployed '
                                'meanwhile' % name, 'Try again.')
         down = staying_down(present.request, row)
@@ -250,6 +252,13 @@ class Restorer:
                 head, id=point.id, why=point.why, spec_hash=present.digest).to_dict())
         return (yield from self._announced(
             name, self._switch.begin(entry, Manifest(spec, idle), FilePlan())))
+
+    def _containers_of(self, spec: Spec) -> dict[str, str]:
+        """{name: id} of those that are as in a Spec. The row follows a deployment only later."""
+        hashes = {each['name']: (each['config'].get('Labels') or {}).get(LABEL_CONFIG_HASH, '')
+                  for each in spec.request['containers']}
+        return {each.name: each.id for each in self._engine.containers()
+                if hashes.get(each.name) == each.labels.get(LABEL_CONFIG_HASH, '')}
 
     def resume_in_place(self, operation: Operation, state: State) -> Steps[Ending]:
         """Go on after a restart. A restore that has changed nothing does not begin again: its host
