@@ -67,7 +67,7 @@ LABEL_HISTORY = 'ringfleet.history'
 LABEL_AUTO_ROLLBACK = 'ringfleet.auto_rollback'
 LABEL_SHARE_VOLUMES = 'ringfleet.share_volumes'
 # All labels that users may set. Every other ringfleet.* label except those that ringfleet sets is reported as unknown.
-LABEL_TRY = 'ringfleet.try'
+LABEL_TRY = 'ringfleet.try.command'
 LABEL_TRY_TIMEOUT = 'ringfleet.try.timeout'
 USER_LABELS = (LABEL_MANAGED, LABEL_MODE, LABEL_LOG_ERRORS, LABEL_REQUIRE, LABEL_PREFER, LABEL_AVOID, LABEL_REBALANCE, LABEL_PRIORITY, LABEL_WAL,
                LABEL_WAL_KEEP, LABEL_EXCLUSIVE, LABEL_RESTART, LABEL_RESTART_UNHEALTHY, LABEL_ON_CONFLICT, LABEL_VOLUMES, LABEL_DOCKER, LABEL_MESH,

@@ -18,7 +18,7 @@ from lab import hosts as lab_hosts
 
 from bench import (
     ambassadors, archive, balance, copies, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, git, growth,
-    history, large, move, proxy, release, replicas, sampling, scale, score, through, wal, watcher,
+    history, large, move, proxy, release, replicas, sampling, scale, score, through, trial, wal, watcher,
 )
 
 
@@ -51,6 +51,7 @@ BENCHMARKS = {
     "replicas": Benchmark(replicas.run, needs_hosts=True),
     "deploy": Benchmark(deploy.run, needs_hosts=True),
     "git": Benchmark(git.run, needs_hosts=True),
+    "trial": Benchmark(trial.run, needs_hosts=True),
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),

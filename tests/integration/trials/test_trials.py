@@ -40,7 +40,7 @@ def shop(outside):
                 "environment": {"OUTSIDE": outside[0], "CALLED": str(outside[1])}, "extra_hosts": [f"host.docker.internal:{outside[0]}"],
                 "depends_on": {"migrate": {"condition": "service_completed_successfully"}},
                 "healthcheck": {"test": "wget -qO /dev/null localhost", "interval": "2s", "start_period": "60s"},
-                "labels": {"ringfleet.share_volumes": "true", "ringfleet.try": "grep -q 'of the shop' /run/secrets/key && cat /uploads/photo"},
+                "labels": {"ringfleet.share_volumes": "true", "ringfleet.try.command": "grep -q 'of the shop' /run/secrets/key && cat /uploads/photo"},
                 "deploy": {"update_config": {**START_FIRST, "monitor": "1s"}}},
         "worker": {"image": WORKER, "init": True, "restart": "always", "user": "1000:1000", "working_dir": "/www", "hostname": "worker", "read_only": True,
                    "shm_size": "16m", "ulimits": {"nofile": {"soft": 500, "hard": 600}, "nproc": 4000}, "cap_drop": ["NET_RAW"],

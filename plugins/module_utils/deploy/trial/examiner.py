@@ -25,7 +25,6 @@ from ...lib.workers import Workers
 from ...names import LABEL_TRY, LABEL_TRY_TIMEOUT, LABEL_VOLUMES, UP
 from ...notation import duration_s, unquoted, word
 from ...operations.steps import Progress, Steps, Wait
-from ...rpc.deployment import HEALTHY
 from ...runner.restore.cut_off import names_in
 from ...runner.restore.first_start import FirstStart
 from ...runner.restore.sandbox import Sandbox
@@ -33,7 +32,7 @@ from ...runner.starter import Starter
 from ...workloads.host_files import HostFiles
 from ...workloads.mounts import EMPTY
 from ...workloads.relocated import Request
-from ...workloads.start_order import conditions, jobs_of, levels
+from ...workloads.start_order import levels
 from ..policy import UpdatePolicy, policy_of
 from ..supervision.baseline import Baseline, service_of
 from ..supervision.failure import NOT_HEALTHY, NOT_LISTENING, SUPERSEDED
@@ -188,9 +187,7 @@ class Examiner:
     def _start(self, copy: str, instance: str, new: Collection[str], successor: Successor,
                before: Baseline, found: Finding) -> Steps[None]:
         containers = self._lookout.containers(copy)
-        jobs, patience = jobs_of(containers), self._patience(copy, successor.request)
-        awaited = {name for each in containers for name, condition in conditions(each).items()
-                   if condition == HEALTHY}
+        jobs, patience = set(successor.jobs), self._patience(copy, successor.request)
         for level in levels(containers):
             due = [each for each in level if name_of(each) in new]
             others = [name_of(each) for each in containers if each not in due]
@@ -200,7 +197,8 @@ class Examiner:
                 yield Wait(outcome.reason)
             yield from self._await_jobs([each for each in due if service_of(each) in jobs],
                                         patience, found)
-            yield from self._await_health([each for each in due if service_of(each) in awaited])
+            yield from self._await_health([each for each in due
+                                           if service_of(each) in successor.awaited])
             yield from self._watch(copy, due, before, {}, patience, found)
         servers = [each for each in containers
                    if name_of(each) in new and service_of(each) not in jobs]
@@ -263,7 +261,7 @@ class Examiner:
         found.took_s.update(dict.fromkeys(late, self._clock.monotonic() - began))
 
     def _run_commands(self, copy: str, request: Request) -> Steps[bool]:
-        """Run those in the label ringfleet.try. Returns whether there are any."""
+        """Run those in the label ringfleet.try.command. Returns whether there are any."""
         commands = {service_in(each): command for each in request['containers'] if (
             command := unquoted(each['config']['Labels'].get(LABEL_TRY, '')))}
         containers = {service_of(each): each for each in reversed(self._lookout.containers(copy))}

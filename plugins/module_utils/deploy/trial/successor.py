@@ -19,7 +19,7 @@ from ...errors import HistoryError, NoSuchVolume
 from ...from_dict import FromDict
 from ...lib.texts import listed
 from ...names import LABEL_NUMBER, LABEL_SERVICE, LABEL_WORKING_DIR
-from ...rpc.deployment import COMPLETED, scale_of
+from ...rpc.deployment import COMPLETED, HEALTHY, scale_of
 from ...rpc.trial import Proposal
 from ...runner.restore.cut_off import needs
 from ...workloads.data import VOLUME, data_in
@@ -49,6 +49,9 @@ class Successor(FromDict):
     is_edited: bool = False
     # Why a copy cannot show what it would do, or ''.
     obstacle: str = ''
+    # The services whose end, or whose health, others await. Containers that stay may not show that.
+    jobs: Sequence[str] = ()
+    awaited: Sequence[str] = ()
 
 
 def service_of(container: Request) -> str:
@@ -90,6 +93,7 @@ class Successors:
         changed = _replaced(proposal, {service_of(each) for each in containers if any(
             is_below(path, paths[each['name']]) for path in edited)})
         new = [each for each in containers if service_of(each) in changed]
+        jobs = _awaited(services, COMPLETED)
         hooked = sorted(name for name in changed if services[name].get('pre_start'))
         images = {each['config']['Image']: self._engine.image(each['config']['Image'])
                   for each in new}
@@ -107,9 +111,10 @@ class Successors:
             {name: identity_of(each).to_dict() for name, each in images.items()},
             {name: services[name]['deploy']['update_config'] for name in changed
              if 'update_config' in services[name].get('deploy', {})}, missing, lacks,
-            any(is_below(path, (proposal.folder,)) or service_of(each) in _jobs(services)
+            any(is_below(path, (proposal.folder,)) or service_of(each) in jobs
                 for each in new for path in edited if is_below(path, paths[each['name']])),
-            'a copy cannot run the pre_start hooks of %s' % listed(hooked) if hooked else '')
+            'a copy cannot run the pre_start hooks of %s' % listed(hooked) if hooked else '',
+            sorted(jobs), sorted(_awaited(services, HEALTHY)))
 
     def _with_files(self, before: Request, proposal: Proposal,
                     paths: Collection[str]) -> tuple[Request, list[str]]:
@@ -178,15 +183,15 @@ def _new_ports(before: Request, services: Request, changed: Collection[str]) -> 
     return ['the new port %s' % each for each in sorted(wanted - known)]
 
 
-def _jobs(services: Request) -> set[str]:
+def _awaited(services: Request, condition: str) -> set[str]:
     return {name for each in services.values() for name, one in each.get('depends_on', {}).items()
-            if one.get('condition') == COMPLETED}
+            if one.get('condition') == condition}
 
 
 def _replaced(proposal: Proposal, with_other_files: Collection[str]) -> set[str]:
     """The services that get new containers. Compose also runs each migration again."""
     services = proposal.model['services']
-    found = {*proposal.changed, *with_other_files, *_jobs(services)}
+    found = {*proposal.changed, *with_other_files, *_awaited(services, COMPLETED)}
     for _round in services:
         found.update(name for name, each in services.items() if borrowed_from(each) & found)
     return found.intersection(services)

@@ -106,6 +106,36 @@ def test_a_dependency_that_turns_unhealthy_has_failed_as_with_compose(shop):
     assert (found[0], "so Compose would not start" in found[1]) == (FAILED, True)
 
 
+def test_an_edit_that_cannot_be_tried_is_not_called_nothing_new(shop):
+    hooked = web("web:1", pre_start=[{"command": ["true"]}])
+    assert Try(shop, web=hooked).result()[0] == PASSED
+    shop.host.host_files.edit(CONFIG, "edited")
+    assert Try(shop, web=hooked).result()[0] == NOT_TRIED
+
+
+def test_a_new_migration_beside_the_project_is_tried(shop):
+    shop.host.host_files.edit("/srv/migrations/2.sql", "drop table")
+    job = service("web:1", volumes=[{"type": "bind", "source": "/srv/migrations", "target": "/sql", "read_only": True}])
+    Try(shop, web=web("web:1", **MIGRATED), migrate=job).reach("running migrate")
+    assert copy_of(shop, "-migrate-")[1]["State"]["Status"] == "running"
+
+
+def test_the_copy_has_the_new_container_name_and_says_that_it_lacks_a_new_port(shop):
+    tried = Try(shop, db=db("db:2", container_name="shop-postgres", ports=[{"target": 80, "published": "9999"}]))
+    tried.reach("watching db on")
+    [network] = copy_of(shop, "-db-")[1]["NetworkSettings"]["Networks"].values()
+    assert {DB, "shop-postgres"} & set(network["Aliases"]) == {"shop-postgres"}
+    assert "The copy lacks the new port 9999/tcp" in tried.result()[1]
+
+
+def test_a_container_that_somebody_removes_from_the_copy_gives_no_verdict(shop):
+    tried = Try(shop, "if-possible", web=web("broken:2"))
+    shop.fleet.run_until(lambda: any(state == "running" for host in shop.fleet.hosts.values() for name, state in states(host).items() if "trial" in name))
+    host, copy = copy_of(shop, "-db-")
+    host.engine.remove_running(copy["Name"][1:])
+    assert tried.result()[0] == ""
+
+
 def test_a_renamed_volume_has_failed_whatever_the_copy_lacks(shop):
     verdict, text = Try(shop, db=db("db:2", "other"), web=web("web:2", post_start=[{"command": ["true"]}])).result()
     assert (verdict, text.splitlines()[0]) == (FAILED, "db leaves the data in /var/lib/db aside, and begins with an empty volume in /var/lib/db.")
@@ -129,7 +159,7 @@ def test_a_migration_goes_on_while_it_works_or_is_allowed_to(shop, labels, verdi
 def test_without_a_health_check_a_command_decides(shop, command, verdict, words):
     for host in shop.fleet.hosts.values():
         host.engine.commands["good"] = str
-    found = Try(shop, web=web("web:2", healthcheck=None, labels={"ringfleet.try": command})).result()
+    found = Try(shop, web=web("web:2", healthcheck=None, labels={"ringfleet.try.command": command})).result()
     assert (found[0], words in found[1]) == (verdict, True)
 
 

@@ -26,8 +26,9 @@ def with_point(volume="shop_uploads"):
 def restore_only(shop, service, **options):
     params = {"name": "shop", "only": [service], **options}
     shop.fleet["h3"].call("history.plan", to=shop.point, **params)
-    shop.fleet["h3"].call("history.restore", point=shop.point, host="h1", **params)
-    return shop.result()
+    ident = shop.fleet["h3"].call("history.restore", point=shop.point, host="h1", **params)["id"]
+    shop.result()
+    return shop.host.watcher.operations.get(ident)
 
 
 def data(shop):
@@ -63,6 +64,27 @@ def test_a_shared_volume_needs_force_and_then_all_its_users_get_it():
         restore_only(shop, "db")
     before = shop.engine.inspect(WEB)["Id"]
     assert (restore_only(shop, "db", insists=True).outcome, data(shop)[0], shop.engine.inspect(WEB)["Id"] != before) == ("done", "first", True)
+
+
+def test_a_version_that_plain_compose_has_just_deployed_stays():
+    shop = with_point()
+    shop.up("web:2")
+    assert (restore_only(shop, "web").outcome, data(shop), running(shop.host)[WEB]) == ("failed", ["second"] * 2, "web:2")
+
+
+@pytest.mark.parametrize("number", range(3, 36, 8))
+def test_a_killed_watcher_completes_or_undoes_it(number):
+    shop = with_point()
+    host = shop.host
+    for name in ("rename", "write_record"):
+        real = getattr(host.host_files, name)
+        setattr(host.host_files, name, lambda *given, real=real: host.fuse.guard("rename", lambda: real(*given)))
+    host.fuse.at = (len(host.fuse.calls) + number, "after")
+    restore_only(shop, "web")
+    host.fuse.at = None
+    shop.fleet.run(40)
+    assert data(shop) in (["second"] * 2, ["second", "first"]) and list(host.host_files.content.values()).count("second") >= 2
+    assert (running(host), shop.problems()) == ({DB: "db:1", WEB: "web:1"}, {})
 
 
 def test_an_unhealthy_part_is_undone():

@@ -35,7 +35,7 @@ def test_a_label_without_a_similar_name_is_reported_with_all_names():
 
 def test_known_and_foreign_labels_are_not_reported():
     labels = dict.fromkeys((*names.USER_LABELS, names.LABEL_FILES, names.LABEL_MOVE, names.LABEL_IMAGE_NAME, names.LABEL_PROJECT, 'ringfleeting.x'), '1')
-    labels.update({names.LABEL_VOLUMES: 'empty', names.LABEL_DOCKER: 'any', names.LABEL_STANDBY_MAX_AGE: '1h'})
+    labels.update({names.LABEL_VOLUMES: 'empty', names.LABEL_DOCKER: 'any', names.LABEL_STANDBY_MAX_AGE: '1h', names.LABEL_TRY_TIMEOUT: '1h'})
     assert reported({**labels, names.LABEL_IGNORE: 'Firewall, "address"', names.LABEL_HISTORY: 'off'}) == {}
 
 
