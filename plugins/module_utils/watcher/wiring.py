@@ -1017,7 +1017,7 @@ class Watcher:
         sandbox = self.sandbox = Sandbox(
             first_start=first_start, places=places, engine=self.engine, records=self.records,
             cgroups=self._outside.cgroups, free_disk=self._outside.free_disk, load=self.load.host,
-            settings=self.settings, workloads=self.workloads)
+            settings=self.settings, stops=self.stops, workloads=self.workloads)
         self.former_data = FormerData(
             is_wanted=self.keeper.writer.is_wanted, spare=self.space.spare, access=self.access,
             holds=self.holds, host=self.host, key=self.key, log=self.log, records=self.records,

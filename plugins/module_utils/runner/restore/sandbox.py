@@ -25,6 +25,7 @@ from ...settings import Settings
 from ...workloads.host_files import FOLDER, MISSING, HostFiles
 from ...workloads.relocated import Request
 from ...workloads.workloads import Workloads
+from ..stops import Stops
 from .cut_off import LABEL_COPY, MARK, NO_ADDRESS, cut_off, names_in
 from .first_start import FirstStart
 from .places import Places
@@ -45,7 +46,9 @@ class Sandbox:
 
     def __init__(self, *, cgroups: Cgroups, engine: Engine, first_start: FirstStart,
                  free_disk: Callable[[], int], load: Callable[[], HostLoad], places: Places,
-                 records: HostFiles, settings: Settings, workloads: Workloads) -> None:
+                 records: HostFiles, settings: Settings, stops: Stops,
+                 workloads: Workloads) -> None:
+        self._stops = stops
         self._cgroups = cgroups
         self._engine = engine
         self._first_start = first_start
@@ -99,6 +102,8 @@ class Sandbox:
         staying = self._staying(name, spec, new).values()
         old = [self._engine.inspect(each.id) for each in self.containers(name)
                if each.id not in staying]
+        # Otherwise the crash of a successor with the same name could pass for a person's stop.
+        self._stops.announce([each['Id'] for each in old])
         self._workloads.stop_containers(old)
         for each in old:
             self._engine.remove(each['Id'], anonymous_volumes=True)
