@@ -45,7 +45,7 @@ def shop(outside):
         "worker": {"image": WORKER, "init": True, "restart": "always", "user": "1000:1000", "working_dir": "/www", "hostname": "worker", "read_only": True,
                    "shm_size": "16m", "ulimits": {"nofile": {"soft": 500, "hard": 600}, "nproc": 4000}, "cap_drop": ["NET_RAW"],
                    "tmpfs": ["/run:size=1m"], "expose": ["81-82"], "stop_grace_period": "3s", "sysctls": {"net.core.somaxconn": "77"},
-                   "deploy": {"resources": {"limits": {"cpus": "0.5"}}}, "networks": {"default": {"aliases": ["queue"]}}}}}
+                   "pull_policy": "${PULL:-missing}", "networks": {"default": {"aliases": ["queue"]}}}}}
 
 
 class Shop:
@@ -181,8 +181,7 @@ class TestTrials:
         app.build_worker("exec sleep 1002")
         app.write("index.html", "2")
         with app.under_load():
-            output = app.run("MIGRATION='alter table orders add if not exists note text' ringfleet compose up -d --build --pull always --try web worker "
-                             "--no-deps migrate")
+            output = app.run("MIGRATION='alter table orders add if not exists note text' PULL=always ringfleet compose up -d --build --try")
         assert "passes on a copy" in output and app.leftovers() == []
         assert (app.home.run_in(f"{NAME}-web-1", "cat /www/index.html"), app.sql("select count(note) from orders")) == ("2", "0")
         assert "1002" in app.home.inspect(f"{NAME}-worker-1")["Config"]["Cmd"][-1]
@@ -216,7 +215,7 @@ class TestTrials:
         real, copy = (home.inspect(f"{each}-worker-1") for each in (NAME, STAGE))
         for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "ShmSize CapDrop Tmpfs Sysctls Init")):
             assert {key: copy[part][key] for key in keys.split()} == {key: real[part][key] for key in keys.split()}
-        assert (copy["HostConfig"]["CpuQuota"], copy["HostConfig"]["CpuShares"]) == (50_000, 128)
+        assert (copy["HostConfig"]["CpuShares"], copy["HostConfig"]["OomScoreAdj"]) == (128, 1000)
         assert (app.sql("table orders", STAGE), app.state()[1:]) == (before[-1], before[1:])
         other.sh("ringfleet", "destroy", STAGE, "--confirm", STAGE)
         assert (app.state(), app.leftovers()) == (before, [])

@@ -35,7 +35,7 @@ from ...operations.runner import OperationRunner, State, interrupted
 from ...operations.steps import Cancelled, Ending, Progress, Steps, Wait
 from ...rpc.operation_record import TRIAL, Operation
 from ...rpc.registry import method
-from ...rpc.trial import FAILED, NOT_TRIED, PASSED
+from ...rpc.trial import FAILED, IMAGES, NOT_TRIED, PASSED
 from ...runner.restore.cut_off import needs
 from ...runner.restore.restorer import Restorer
 from ...runner.restore.sandbox import Sandbox
@@ -180,8 +180,11 @@ class Attempts:
         return texts.ending(verdict, text)
 
     def _bring(self, wanted: Mapping[str, ImageIdentity], source: str) -> Steps[None]:
-        pull = self._new_pull()
+        pull, names = self._new_pull(), dict[str, str]()
         for name, image in wanted.items():
+            # Its id on the source may not be its id here.
+            if (same := names.setdefault(image.id, name)) != name and name.startswith(IMAGES):
+                self._engine.tag(images.ref_of(self._engine, same, image.id, image.layers), name)
             if not images.is_here(self._engine, name, image.id, image.layers):
                 yield Progress('bringing the images to %s' % self._host, True)
                 while waits_for := pull.bring(name, image, [source]):

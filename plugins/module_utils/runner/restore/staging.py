@@ -54,7 +54,8 @@ class Staging:
     def add(self, copy: StagingCopy) -> StagingCopy:
         """Returns it with its port."""
         with self._lock:
-            if copy.name in self._relays:
+            if copy.name in self._relays and not copy.port:
+                # That of a former copy with this name.
                 self._relays.pop(copy.name).close()
             copy = self._opened(copy)
             self._record.put(copy.name, copy.to_dict())
