@@ -48,6 +48,12 @@ def shop(outside):
                    "pull_policy": "${PULL:-missing}", "networks": {"default": {"aliases": ["queue"]}}}}}
 
 
+def lookup(host):
+    """A command that counts the addresses of a host. Docker itself answers for a name without a dot."""
+    [network] = json.loads(sh("docker", "inspect", host.name))[0]["NetworkSettings"]["Networks"]
+    return f"busybox nslookup -type=a {host.name}.{network} | grep -c ^Name"
+
+
 class Shop:
     """It runs on the first host. ``calls``: the connections that its mail server and its webhook have got."""
 
@@ -85,7 +91,7 @@ class Shop:
         return [line for each in self.fleet.hosts for line in each.sh("sh", "-c", script, check=False).splitlines() if "ringfleet-trial" in line]
 
     def problems(self):
-        return [each["text"] for each in self.fleet[2].call("fleet.status")["problem_details"] if each["code"] == "update-refused" or "job" in each["code"]]
+        return [each["text"] for each in self.fleet[2].call("fleet.status")["problem_details"] if NAME in each["text"] and each["severity"] == "warning"]
 
     @contextmanager
     def under_load(self):
@@ -189,7 +195,7 @@ class TestTrials:
 
     def test_a_version_that_needs_the_internet_could_not_be_tried(self, app):
         compose = json.loads(app.files["compose.yaml"])
-        compose["services"]["worker"]["command"] = ["sh", "-c", f"busybox nslookup {app.fleet[2].name} | grep answer && exec sleep $VERSION"]
+        compose["services"]["worker"]["command"] = ["sh", "-c", f"{lookup(app.fleet[2])} && exec sleep $VERSION"]
         app.write("compose.online.yaml", json.dumps(compose))
         command = "ringfleet compose -f compose.online.yaml up -d worker"
         app.run(f"VERSION=1003 {command}")
@@ -210,8 +216,7 @@ class TestTrials:
         assert other.sh("ringfleet", "compose", "-p", STAGE, "exec", "-T", "worker", "sh", "-c", "echo $MODE") == "$tage\n"
         assert "ready to accept" in other.sh("ringfleet", "logs", STAGE)
         assert "may lead to its original" in app.run(f"ringfleet compose -p {STAGE} up -d", 2)
-        lookup = f"busybox nslookup {other.name} | grep -c answer"
-        assert [int(home.run_in(f"{each}-web-1", lookup)) > 0 for each in (NAME, STAGE)] == [True, False]
+        assert [home.run_in(f"{each}-web-1", lookup(other)) for each in (NAME, STAGE)] == ["1\n", "0\n"]
         real, copy = (home.inspect(f"{each}-worker-1") for each in (NAME, STAGE))
         for part, keys in (("Config", "User WorkingDir Hostname Cmd ExposedPorts StopTimeout"), ("HostConfig", "ShmSize CapDrop Tmpfs Sysctls Init")):
             assert {key: copy[part][key] for key in keys.split()} == {key: real[part][key] for key in keys.split()}
