@@ -8,12 +8,14 @@ from __future__ import annotations
 import json
 import os
 import sys
+from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from ..errors import ConfigError
 from ..lib.job_processes import JOB_VARIABLE
 from ..rpc.client import Client
+from ..rpc.deployment import scale_of
 from ..rpc.trial import MODES, NOT_TRIED, ONLY, PASSED
 from .compose_project import Project, project_of
 from .compose_words import Words
@@ -24,6 +26,7 @@ from .deploy.docker import ComposeEnded, Config, Docker
 from .deploy.trial import Result, Trial
 from .progress import ProgressDisplay
 
+_ORPHANS = 'COMPOSE_REMOVE_ORPHANS'
 Sent = Mapping[str, Sequence[str]]
 
 
@@ -52,6 +55,10 @@ class TriedUp:
                               % ', '.join(MODES))
         if self._words.is_dry_run or arguments.has('--help'):
             return [*arguments.without(), *arguments.services]
+        if arguments.has('--yes', '--no-recreate'):
+            # The first lets Compose delete a volume whose options have changed.
+            raise ConfigError('A trial cannot show what --yes or --no-recreate would do',
+                              'Leave that option out.')
         selected = is_deployment('up', arguments) and self._project.config and changes.selected(
             self._docker, 'up', arguments, self._project.config)
         if not selected:
@@ -86,9 +93,11 @@ class TriedUp:
             trial.images.provide(arguments)
             trial.images.pin_others()
         changed = changes.changing(self._docker, selected, arguments) | trial.with_new_images()
-        present = set(changes.existing(self._docker, project.name).values())
-        removed = present - project.config['services'].keys() if (
-            arguments.has('--remove-orphans')) else ()
+        counts = Counter(changes.existing(self._docker, project.name).values())
+        changed |= {name for name, each in _scaled(selected, arguments)['services'].items()
+                    if name in trial.images.names and counts[name] != scale_of(each)}
+        orphans = counts.keys() - project.config['services'].keys()
+        removed = orphans if orphans and self._removes_orphans() else ()
         written, gone = ([path for path in sent.get(key, ()) if any(
             (path + '/').startswith(each + '/') for each in project.mounted)]
             for key in ('write', 'remove'))
@@ -105,6 +114,12 @@ class TriedUp:
             return Result('', 'The files of %s have changed during the trial. Run it again.'
                           % project.name)
         return found
+
+    def _removes_orphans(self) -> bool:
+        if self._arguments.only('--remove-orphans'):
+            return self._arguments.has('--remove-orphans')
+        value = self._docker.values_of([_ORPHANS]).get(_ORPHANS, '')
+        return value.lower() in ('1', 't', 'true', 'y')
 
 
 def _scaled(config: Config, arguments: Arguments) -> Config:

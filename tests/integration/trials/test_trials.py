@@ -142,6 +142,11 @@ class TestTrials:
         output = app.run("ringfleet compose up -d --build --try")
         assert "has nothing new to try" in output and "copy" not in output and app.leftovers() == []
 
+    @pytest.mark.parametrize("option", ["--try --yes", "--try --no-recreate", "--try=onyl", "--try --pul always"])
+    def test_what_cannot_be_tried_is_refused(self, app, option):
+        before = app.state()
+        assert "Trying" not in app.run(f"DB=rflab-postgres:17 ringfleet compose up -d {option}", 2) and app.state() == before
+
     def test_a_skipped_major_version_changes_nothing(self, app):
         output = app.refuses("DB=rflab-postgres:17 ringfleet compose up -d --try")
         assert re.search(r"Trying .* with rflab-postgres:17 on a copy of \d+ s ago, on .*-h[23]", output)
@@ -236,6 +241,7 @@ class TestTrials:
 
     def test_the_module_tries_too(self, app):
         app.write("index.html", "4")
+        assert "Trying" in app.run("ringfleet compose up -d --try=only --scale migrate=2")
         result = app.home.module("compose", project_dir=FOLDER, build=True, trial="only")
         assert (result["failed"], result["changed"], "passes on a copy" in result["output"]) == (False, False, True), result
         assert app.home.run_in(f"{NAME}-web-1", "cat /www/index.html") == "2"

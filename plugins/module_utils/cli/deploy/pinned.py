@@ -133,10 +133,13 @@ class Pinned:
         environment = self._docker.environment
         try:
             with docker.APIClient(environment.get('DOCKER_HOST'), timeout=_TIMEOUT_S) as client:
-                if folder := environment.get('DOCKER_CONFIG'):
-                    client.reload_config(os.path.join(folder, 'config.json'))
-                digest = client.inspect_distribution(image)['Descriptor']['digest']
-        except (docker.errors.DockerException, requests.RequestException) as exc:
+                folder = environment.get('DOCKER_CONFIG')
+                client.reload_config(path := folder and os.path.join(folder, 'config.json'))
+                # The library would let a credential store overrule the login of a delivery.
+                in_file = docker.auth.AuthConfig({'auths': docker.auth.load_config(path).auths})
+                login = in_file.resolve_authconfig(docker.auth.resolve_repository_name(image)[0])
+                digest = client.inspect_distribution(image, login or None)['Descriptor']['digest']
+        except (docker.errors.DockerException, requests.RequestException, ValueError) as exc:
             raise EngineError('The registry does not tell what %s is now: %s' % (
                 image, getattr(exc, 'explanation', exc))) from exc
         return '%s@%s' % (docker.utils.parse_repository_tag(image)[0], digest)

@@ -70,10 +70,12 @@ def described(proposal: Proposal, service: str, number: int,
         for key, each in own.get('networks', {}).items()}}
 
 
-def borrowed_from(own: Options) -> set[str]:
-    """The services whose namespaces a service uses."""
-    return {own[key].removeprefix(_SERVICE) for key in _NAMESPACES
-            if own.get(key, '').startswith(_SERVICE)}
+def restarts_with(own: Options) -> set[str]:
+    """The services whose new containers make Compose restart or replace a service."""
+    return {*(name for name, each in own.get('depends_on', {}).items() if each.get('restart')),
+            *(each.partition(':')[0] for each in own.get('volumes_from', ())),
+            *(own[key].removeprefix(_SERVICE) for key in _NAMESPACES
+              if own.get(key, '').startswith(_SERVICE))}
 
 
 def _host_config(model: Options, own: Options, first: Mapping[str, str]) -> dict[str, Any]:

@@ -27,7 +27,7 @@ from ...workloads.file_versions import is_below
 from ...workloads.host_files import MISSING, HostFiles
 from ...workloads.mounts import ANONYMOUS, can_be_packed, mount_sources, without
 from ...workloads.relocated import Request
-from .described import borrowed_from, described
+from .described import described, restarts_with
 
 
 @dataclass(frozen=True)
@@ -191,10 +191,10 @@ def _awaited(services: Request, condition: str) -> set[str]:
 def _replaced(proposal: Proposal, with_other_files: Collection[str]) -> set[str]:
     """The services that get new containers. Compose also runs each migration again."""
     services = proposal.model['services']
-    found = {*proposal.changed, *with_other_files, *_awaited(services, COMPLETED)}
+    found = {*proposal.changed, *with_other_files}
     for _round in services:
-        found.update(name for name, each in services.items() if borrowed_from(each) & found)
-    return found.intersection(services)
+        found.update(name for name, each in services.items() if restarts_with(each) & found)
+    return {*found, *_awaited(services, COMPLETED)}.intersection(services)
 
 
 def _inherited(before: Request, new: Sequence[Request], images: Mapping[str, Request],

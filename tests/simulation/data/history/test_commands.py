@@ -21,7 +21,8 @@ from simulator.fixtures.command_line import connect
 from simulator.fixtures.exclusive import power_off
 from simulator.fixtures.history import CONTAINER, deploy, fleet_with_history, new_fleet, points, problems, read, running, write
 
-OPTIONS = {"name": "shop", "to": "latest", "copy": None, "into": None, "trial": False, "exact": False, "if_absent": False, "with_data": False, "timeout": 600}
+OPTIONS = {"name": "shop", "to": "latest", "copy": None, "into": None, "trial": False, "exact": False, "if_absent": False, "with_data": False, "timeout": 600,
+           "expires": None, "open": None, "only": [], "force": False}
 
 
 @pytest.fixture

@@ -48,7 +48,7 @@ def test_a_restore_in_place_ends_at_the_second_and_another_one_undoes_it(fleet, 
     fleet.run_until(lambda: len(ranges(fleet)) == 2, 90)
     ringfleet(fleet["h3"], "restore", "db", "--to", "latest", "--exact", "--dry-run")
     connect(monkeypatch, fleet["h2"])
-    params = {"name": "db", "to": bad, "exact": True, "copy": None, "into": None, "trial": False, "if_absent": False}
+    params = {"name": "db", "to": bad, "exact": True, "copy": None, "into": None, "trial": False, "if_absent": False, "only": []}
     assert f"takes its database to {bad}" in restore.restore(Mock(check_mode=True, params=params), ModuleClient())["msg"]
     restore.restore(Mock(check_mode=False, params=params), ModuleClient())
     assert database(fleet["h1"]).rows() == ["good", "bad"]

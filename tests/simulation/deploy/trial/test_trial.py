@@ -113,6 +113,11 @@ def test_an_edit_that_cannot_be_tried_is_not_called_nothing_new(shop):
     assert Try(shop, web=hooked).result()[0] == NOT_TRIED
 
 
+def test_a_service_that_restarts_with_a_new_one_is_tried_too(shop):
+    tried = Try(shop, db=db("db:2"), web=web("web:1", depends_on={"db": {"condition": "service_started", "restart": True}}))
+    assert (tried.result()[0], "watching db and web on the copy" in tried.steps[tried.steps.index("watching db on the copy"):]) == (PASSED, True)
+
+
 def test_a_new_migration_beside_the_project_is_tried(shop):
     shop.host.host_files.edit("/srv/migrations/2.sql", "drop table")
     job = service("web:1", volumes=[{"type": "bind", "source": "/srv/migrations", "target": "/sql", "read_only": True}])
