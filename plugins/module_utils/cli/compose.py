@@ -114,8 +114,8 @@ def _become(
         ).run(arguments.output == 'json')
         arguments.words = [*arguments.words[:len(arguments.words) - len(words.arguments)], *tried]
         words = split(arguments.words)
-    sent = {} if place.get('is_copy') else _send(
-        client, words, project, place, contexts, words.is_dry_run)
+    is_sent = not place.get('is_copy') and _would_run(words, project, place, environment)
+    sent = _send(client, words, project, place, contexts, words.is_dry_run) if is_sent else {}
     if arguments.output == 'json':
         # For the module "compose". The standard output belongs to Compose.
         is_edited = place.get('replicas') and place['row'] is None and words.deploys and (
@@ -138,6 +138,19 @@ def _become(
         options = exec_options(client, place['host'], project.name)
         run([*start, *options, *words.arguments], environment)
     run(arguments.words, environment)
+
+
+def _would_run(words: Words, project: Project, place: dict[str, Any],
+               environment: Mapping[str, str]) -> bool:
+    """A mistyped --try must not bring untried files to the project's host."""
+    if words.command not in ('create', 'restart', 'start', 'up'):
+        return True
+    parsed = parse(words.arguments)
+    if parsed.trial:
+        raise StateRefused('--try needs "up -d"')
+    is_plain = not words.options and parsed.without() in ([], ['--detach'])
+    return place['row'] is None or is_plain or not parsed.has('--help') and changes.knows_options(
+        Docker(words, project.folder, environment), words.command, parsed)
 
 
 def _deploy(client: Client, arguments: Namespace, project: Project, place: dict[str, Any],

@@ -177,6 +177,8 @@ class TestTrials:
         for path, text in {**app.files, "web.conf": "bad"}.items():
             app.write(path, text, app.fleet[3])
         assert "web has crashed with exit code 4" in app.refuses("RINGFLEET_OVERWRITE=1 ringfleet compose up -d --try", app.fleet[3])
+        for words in ("--try up -d", "up -d --tyr", "restart --try"):
+            assert app.start(f"RINGFLEET_OVERWRITE=1 ringfleet compose {words}", app.fleet[3]).wait() > 0
         assert app.home.sh("cat", f"{FOLDER}/web.conf") == "good"
         app.fleet[3].sh("rm", "-r", FOLDER)
 

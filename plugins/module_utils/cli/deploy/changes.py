@@ -59,7 +59,7 @@ def selected(docker: Docker, command: str, arguments: Arguments, whole: Config) 
 def _is_accepted(docker: Docker, command: str, arguments: Arguments, services: set[str]) -> bool:
     """Whether Compose accepts the options. A typing error must not come out after a migration."""
     if command == 'restart':
-        return not docker.ask_compose(command, *arguments.without(), '--help').returncode
+        return knows_options(docker, command, arguments)
     if arguments.only('--pull') and arguments.value('--pull') not in _PULL_POLICIES:
         return False
     if not all(name in services and count.isdecimal() for name, count in arguments.scales.items()):
@@ -67,6 +67,11 @@ def _is_accepted(docker: Docker, command: str, arguments: Arguments, services: s
     # Compose checks the other options before it looks for services.
     return arguments.without() == ['--detach'] or _NO_SERVICE in docker.ask_compose(
         '--dry-run', command, *arguments.without(), '--', _NO_SERVICE).stderr
+
+
+def knows_options(docker: Docker, command: str, arguments: Arguments) -> bool:
+    """Whether Compose knows all options before and after a command."""
+    return not docker.ask_compose(command, *arguments.without(), '--help').returncode
 
 
 def restarted_with(services: Config, names: Collection[str]) -> set[str]:

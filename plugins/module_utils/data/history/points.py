@@ -26,6 +26,8 @@ RUN_MS = 3600_000
 # These have none. They record a deployment, and that a person has removed the application.
 VERSION, REMOVAL = 'version', 'removal'
 # The place of the repository outside the fleet. No host can have this name.
+# Begins Point.restored if only a part of that point was restored.
+PART_OF = 'part-of-'
 OFFSITE = '(offsite)'
 # Point.health. Without a record, it is ''.
 HEALTHY, NEVER_HEALTHY = 'healthy', 'never healthy'

@@ -17,6 +17,7 @@ from ...data.history.branches import SKEW_MS, Branch
 from ...data.history.points import (
     BEFORE_RUN,
     NEVER_HEALTHY,
+    PART_OF,
     RECOVERED,
     REMOVAL,
     RUN_MS,
@@ -90,6 +91,12 @@ def for_restore(name: str, points: Sequence[Point], head: Point | None, to: str,
             origins = {each.branch: each.origin for each in (*points, head) if each}
             head = replace(own[-1], origin=origins[own[-1].branch]) if own else None
         point, other = _newest(earlier, head, now)
+        if is_latest(to) and head and head.restored.startswith(PART_OF) and (
+                point.branch != head.branch or point.step < head.data_since):
+            raise HistoryError(
+                'No point has the present data of %s yet: a part of it was restored from point %s'
+                % (name, head.restored.removeprefix(PART_OF)),
+                'To get its data from before that restore, add --to %s.' % point.id)
     run = _run_of(deployments(branches.past_of(points, point)), point)
     with_files = point if point.digest else branches.with_compose_files(points, point)
     return Choice(point, with_files, health=run[-1].health if run else '', other=other)

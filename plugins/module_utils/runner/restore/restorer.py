@@ -19,7 +19,7 @@ from ...data.history.branches import with_compose_files
 from ...data.history.catalogue import Catalogue, History
 from ...data.history.fetch import Fetcher
 from ...data.history.manifest import Manifest
-from ...data.history.points import BEFORE_RESTORE, VERSION, Point, streams_of
+from ...data.history.points import BEFORE_RESTORE, PART_OF, VERSION, Point, streams_of
 from ...data.history.timelines import Timelines
 from ...data.history.version_reader import VersionReader
 from ...data.standby.folders import name_of
@@ -249,7 +249,7 @@ class Restorer:
         entry = Restore(
             ident, name, point.id, with_data=True, parts=part.names, until=until,
             staying={each: here[each] for each in others}, restored=replace(
-                head, id=point.id, why=point.why, spec_hash=present.digest).to_dict())
+                head, id=PART_OF + point.id, why=point.why, spec_hash=present.digest).to_dict())
         return (yield from self._announced(
             name, self._switch.begin(entry, Manifest(spec, idle), FilePlan())))
 

@@ -87,6 +87,18 @@ def test_a_killed_watcher_completes_or_undoes_it(number):
     assert (running(host), shop.problems()) == ({DB: "db:1", WEB: "web:1"}, {})
 
 
+def test_the_point_of_a_part_is_not_taken_for_the_latest():
+    shop = with_point()
+    newer = backup(shop.fleet)["id"]
+    shop.fleet["h3"].call("history.restore", name="shop", point=shop.point, host="h1", only=["web"])
+    shop.fleet.run_until(lambda: not shop.host.watcher.operations.holder("shop"))
+    shop.host.alive = shop.host.up = False
+    shop.fleet.run(60)
+    with pytest.raises(HistoryError, match=f"a part of it was restored from point {shop.point}"):
+        shop.fleet["h3"].call("history.plan", name="shop", to="latest")
+    assert shop.fleet["h3"].call("history.plan", name="shop", to=newer)["point"]["id"] == newer
+
+
 def test_an_unhealthy_part_is_undone():
     shop = with_point()
     old, on_start = shop.engine.inspect(WEB)["Id"], shop.engine.on_start
