@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
+from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.history import ROWS, backup, restore, running, skip
 from simulator.fixtures.project import states
 from simulator.fixtures.supervision import COPIES, DB, WEB, Shop
@@ -145,6 +146,17 @@ def test_a_copy_is_known_on_all_hosts_until_its_time_is_over():
     assert len(states(shop.fleet["h2"])) == 2
     skip(shop.fleet, 600)
     assert (listed(shop), states(shop.fleet["h2"]), [each for each in shop.fleet["h2"].host_files.content if "as stage" in each]) == ([], {}, [])
+
+
+def test_the_commands_know_a_copy_and_it_goes_before_its_application():
+    shop = with_point()
+    host = shop.fleet["h3"]
+    ringfleet(shop.fleet["h2"], "restore", "shop", "--as", "stage")
+    assert ["stage", "h2", "copy", "of", "shop"] in [line.split() for line in ringfleet(host, "ps").splitlines()]
+    ringfleet(host, "logs", "stage")
+    assert "has the copy stage" in ringfleet(host, "destroy", "shop", "--confirm", "shop", code=2)
+    assert "stage is destroyed" in ringfleet(host, "destroy", "stage", "--confirm", "stage")
+    assert (listed(shop), states(shop.fleet["h2"]), len(running(shop.host))) == ([], {}, 2)
 
 
 def test_the_end_of_a_copy_spares_a_real_project_that_has_got_its_name():
