@@ -373,8 +373,8 @@ class Restorer:
                                'It has %s.' % ', '.join(sorted(services)))
         if until:
             yield from self.replay(point, found.spec, self.copy_folder(copy), until)
-        lines = ['%s runs on %s as in point %s, without a way out.' % (
-            copy, self._host, point.id)]
+        lines = ['%s runs on %s as in point %s, %swithout a way out.' % (
+            copy, self._host, point.id, '' if service else 'without ports and ')]
         try:
             yield from self._sandbox.run(copy, found, self.copy_folder(copy))
         except HistoryError as exc:
