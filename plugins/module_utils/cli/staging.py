@@ -44,7 +44,8 @@ def other_version(client: Client, arguments: Namespace,
         raise ConfigError('Compose refuses the project in %s: %s' % (folder, done.stderr.strip()),
                           'Name the folder with its Compose file: --from FOLDER')
     config = _overridden(parsed(done.stdout), arguments)
-    with Trial(client, docker, host, config).open() as trial:
+    with contextlib.ExitStack() as stack:
+        trial = stack.enter_context(Trial(client, docker, host, config).open())
         try:
             trial.images.provide(parse(['--build']))
         except ComposeEnded as exc:

@@ -112,7 +112,7 @@ def app(fleet, tmp_path_factory):
     for image in (postgres.ensure(), postgres.ensure(17), postgres.ensure(15, 18)):
         hosts.load(fleet[1].name, image)
     calls = []
-    address = next(iter(json.loads(sh("docker", "inspect", fleet[1].name))[0]["NetworkSettings"]["Networks"].values()))["Gateway"]
+    [address] = [each["Gateway"] for each in json.loads(sh("docker", "inspect", fleet[1].name))[0]["NetworkSettings"]["Networks"].values()]
     with socketserver.ThreadingTCPServer((address, 0), lambda *_request: calls.append(1)) as outside, \
             registry(fleet, fleet[1], tmp_path_factory.mktemp("registry"), NAME) as push:
         threading.Thread(target=outside.serve_forever, daemon=True).start()
@@ -253,7 +253,8 @@ def test_the_playbook_tries_files_and_refreshed_images_before_it_changes_any(fle
     host, site, image = fleet[2], Repository(tmp_path), f"{REGISTRY}/{name}:stable"
     site.write("site/compose.yaml", {"volumes": {"data": {}}, "services": {"web": {
         "image": image, "init": True, "volumes": ["data:/data", "./site.conf:/site.conf:ro"], "environment": {"KEY": "$KEY"},
-        "command": ["sh", "-c", "echo $$KEY; grep good /site.conf && sleep 1d"], "labels": {"ringfleet.require": f"host={host.name}", "ringfleet.standby": "5m"}}}})
+        "command": ["sh", "-c", "echo $$KEY; grep good /site.conf && sleep 1d"],
+        "labels": {"ringfleet.require": f"host={host.name}", "ringfleet.standby": "5m"}}}})
     site.write("site/site.conf", "good")
     site.projects[name] = {"src": "site", "trial": "required", "env": {"KEY": "a-secret-key"}, "registries": {REGISTRY: {"username": "ci", "password": TOKEN}}}
 

@@ -160,7 +160,8 @@ def test_a_migration_goes_on_while_it_works_or_is_allowed_to(shop, labels, verdi
     assert (found[0], "migrate took 10 min" in found[1]) == (verdict, verdict == PASSED)
 
 
-@pytest.mark.parametrize(("command", "verdict", "words"), [("good", PASSED, "passes"), ("bad", FAILED, "has ended with status 127"), ("", PASSED, "Only the start")])
+@pytest.mark.parametrize(("command", "verdict", "words"), [
+    ("good", PASSED, "passes"), ("bad", FAILED, "has ended with status 127"), ("", PASSED, "Only the start")])
 def test_without_a_health_check_a_command_decides(shop, command, verdict, words):
     for host in shop.fleet.hosts.values():
         host.engine.commands["good"] = str
