@@ -1535,7 +1535,24 @@ releases:
       bugfixes:
         - A large patch of a standby copy was flushed at once, and held up the commits
           of other databases on the backup host.
+        - The page and ``status`` said that all is well while Docker was stopped, a container
+          had failed or the watcher hung. They announced the end of a failover before
+          the application was healthy.
+        - The wait before a copy starts did not count down on other hosts.
+        - '``copies`` called a copy on a dead host usable, and a saved page lacked its
+          history.'
+        - '``data`` names the stopped containers that a failover has left behind.'
+      breaking_changes:
+        - '``ps`` shows ``down`` or ``failing over`` for the applications of a failed
+          host. Let scripts read ``state`` in ``ps -o json``, which is unchanged.'
       minor_changes:
+        - '``logs`` has ``--since``, ``--until`` and services, and includes earlier hosts
+          and replaced containers. For that, hosts keep the last lines of stopped containers
+          for a week. The module ``log_info`` returns the same.'
+        - '``events APPLICATION`` shows deployments, rollbacks, restores, moves, failovers
+          and crashes of the last 30 days.'
+        - '``status`` names its problems in the headline, and exits with 1 as soon as
+          an application is not up.'
         - '``restore --only SERVICE`` takes back the data of some services, and keeps
           the version and all other data.'
         - '``restore --as`` has the options ``--from``, ``--image``, ``--env``, ``--open``
@@ -1546,8 +1563,13 @@ releases:
           ``trial``.'
         - Copies have a lower share of the CPU than applications, and are stopped before
           they fill the disk or the memory.
-      release_summary: Updates can be tried on a copy first. Run the playbook ``upgrade``.
+      release_summary: Updates can be tried on a copy first, and logs and events reach
+        into the past. Run the playbook ``upgrade``.
       security_fixes:
         - With Docker before 25.0.5 and a resolver on the host's loopback address, a
           copy of ``restore --as`` or of a weekly trial could look up names outside.
+    modules:
+      - description: Show the log of an application.
+        name: log_info
+        namespace: ''
     release_date: '2027-01-10'

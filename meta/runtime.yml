@@ -21,6 +21,7 @@ action_groups:
     - join
     - leave
     - load_info
+    - log_info
     - maintenance
     - migrate
     - move_info

@@ -9,17 +9,22 @@ module: event_info
 short_description: Show recent events of a fleet
 version_added: 1.0.0
 description:
-  - Shows what happened to hosts and workloads, for example that a host joined or a workload moved. Events are kept for two hours.
+  - Shows what happened to hosts and workloads, for example that a host joined or a workload moved.
+  - Events about applications are kept for 30 days, and the others for two hours.
   - An event is a hint and can be missing. For the current state see M(ringfleet.core.host_info) and M(ringfleet.core.workload_info).
 options:
+  name:
+    description: Show only the events about this application.
+    type: str
+    version_added: 2.4.0
   since:
-    description: Show the events of the last seconds, at most two hours.
+    description: Show the events of the last seconds.
     type: int
     default: 3600
   kind:
     description: Show only events of this kind. V(lost) is the former name of V(down).
     type: str
-    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, deployed, lost]
+    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, deployed, rolled_back, crashed, lost]
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations
@@ -80,10 +85,11 @@ FORMER_KINDS = {'lost': 'down'}
 
 def main():
     module = with_durations(AnsibleModule)(argument_spec(
+        name={'type': 'str'},
         since={'type': 'int', 'default': 3600},
         kind={'type': 'str', 'choices': [*EVENT_KINDS, *FORMER_KINDS]}),
         supports_check_mode=True)
-    run(module, lambda client: dict(client.call('event.info', since_s=module.params['since'],
+    run(module, lambda client: dict(client.call('event.info', since_s=module.params['since'], name=module.params['name'] or '',
                                                 kind=FORMER_KINDS.get(module.params['kind'], module.params['kind'] or '')), changed=False))
 
 

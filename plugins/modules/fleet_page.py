@@ -39,11 +39,12 @@ html:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.rpc.client import argument_spec, run
+from ..module_utils.rpc.history import page
 
 
 def main():
     module = AnsibleModule(argument_spec(), supports_check_mode=True)
-    run(module, lambda client: {'changed': False, 'html': client.call('page.html')})
+    run(module, lambda client: {'changed': False, 'html': page(client)})
 
 
 if __name__ == '__main__':

@@ -55,7 +55,7 @@ class Pair:
         if self.server:
             self.server.stop()
         self.receiver = SshTransfer(SimpleNamespace(state_dir=str(self.folder)))
-        self.server = DataServer(str(self.folder / "transfer"), lambda *_request: str(self.target), None, patched=self.receiver.patched)
+        self.server = DataServer(str(self.folder / "transfer"), lambda *_request: str(self.target), patched=self.receiver.patched)
         self.server.start()
 
     def round(self, ident=COPY, **options):

@@ -293,6 +293,16 @@ def test_events_are_selected_by_time_and_sorted(store, unique):
     assert [each for each in store.events(now) if each.id.endswith(unique)] == [late]
 
 
+def test_the_story_of_an_application_has_its_replicas_and_outlasts_the_other_events(store, unique):
+    now = int(time.time() * 1000)
+    old, new, other = (ClusterEvent('%s-%s' % (id_from(at - 1), name), 'moved', 'h1', name, 'm', 'd', at)
+                       for name, at in ((unique, now - 86400000), (unique + '@h2', now), (unique + 'x', now + 1)))
+    for each in (new, other, old):
+        store.put_event(each)
+    assert (store.story(unique, 0), store.story(unique, now)) == ([old, new], [new])
+    assert [each for each in store.story('', now) if unique in each.name] == [new, other]
+
+
 def test_the_moves_that_a_host_has_planned_are_selected_by_time(store, unique):
     now = int(time.time() * 1000)
     for move, host, at in (('late', unique, now), ('early', unique, now - 86400000), ('other', unique + 'x', now), ('', unique, now)):

@@ -161,6 +161,9 @@ class MemoryStore(Store):
             found = [each for each in self.tables.events.values() if each.sent_at >= since_at]
         return sorted(found, key=lambda each: (each.sent_at, each.id))
 
+    def story(self, application, since_at):
+        return [each for each in self.events(since_at) if each.name and application in ('', each.name.partition('@')[0])]
+
     def put_decision(self, decision):
         with self.tables.lock:
             self.tables.decisions[decision.id] = decision

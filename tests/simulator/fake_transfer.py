@@ -112,10 +112,6 @@ class FakeTransfer:
         if not target.up or not target.alive:
             raise EngineError('Data could not be written to the disk of %s' % row.host)
 
-    def logs(self, row, name, lines):
-        """Like transfer.ssh.SshTransfer."""
-        return self.host.fleet[row.host].watcher.logs.read(name, lines)
-
     def call(self, row, method, /, limit_s=None, **params):
         """Like transfer.ssh.SshTransfer."""
         # Most hosts of the benchmark "scale" have no watcher.

@@ -86,6 +86,8 @@ class FakeCommand:
 class FakeEvents:
     """Passes the events of the fake engine to the loop. ``host.events_since`` stands for the file that survives the watcher."""
 
+    tap = staticmethod(lambda event: None)
+
     def __init__(self, host):
         self._host = host
         self._at = host.engine.position(host.clock.wall() // 1000 if host.events_since is None else host.events_since)
@@ -102,6 +104,8 @@ class FakeEvents:
         is_gone = self._host.docker.is_silent and not self._host.docker.is_shutting_down
         broke = self._is_interrupted or is_gone and not self._broken
         self._broken, self._is_interrupted = is_gone, False
+        for event in found:
+            self.tap(event)
         return found + [None] * broke
 
     def settle(self):

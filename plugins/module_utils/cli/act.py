@@ -25,6 +25,8 @@ def move(client, arguments):
         return check, 'Application %(name)s would move from %(source)s to %(target)s: %(reason)s' % check + downtime, True
     arguments.say('Moving %(name)s from %(source)s to %(target)s.' % check + downtime)
     answer = operations.move(client, arguments.name, arguments.host, person(), _MOVE_S, arguments.progress.show, **more)
+    if answer['target'] not in ('', check['target']):
+        arguments.say('%(target)s has declined, or was no longer the best host. For the reason: ringfleet why %(name)s' % check)
     return answer, outcome_of(answer), answer['outcome'] == 'done'
 
 

@@ -18,6 +18,8 @@ from .tables import Table, clock
 
 Answer = tuple[Any, Any, bool]
 _MEASURE_S, _DELETE_S, _START_S = 10.0, 86400.0, 30.0
+_LEFTOVER = ('The stopped containers of %s are still here, with what they wrote last in: %s. Do not '
+             'start them. That data is put aside when they are removed.')
 
 
 def data(client: Client, _arguments: Namespace) -> Answer:
@@ -25,7 +27,10 @@ def data(client: Client, _arguments: Namespace) -> Answer:
     others.
     """
     answer = client.poll(_is_measured, 'data.info', timeout_s=_MEASURE_S)
-    return answer['data'], _table(answer), not any(each['failure'] for each in answer['data'])
+    notes = [_LEFTOVER % (each['name'], ', '.join(each['data']))
+             for each in client.call('cleanup.stopped')]
+    return answer['data'], _table(answer, notes), not any(
+        each['failure'] for each in answer['data'])
 
 
 def delete_data(client: Client, arguments: Namespace) -> Answer:
@@ -126,7 +131,7 @@ def _entry(answer: dict[str, Any], copy: str) -> dict[str, Any] | None:
     return (exact or found)[0] if exact or len(found) == 1 else None
 
 
-def _table(answer: dict[str, Any]) -> Table | str:
+def _table(answer: dict[str, Any], notes: list[str]) -> Table | str:
     rows = [
         (
             each['copy'],
@@ -144,7 +149,7 @@ def _table(answer: dict[str, Any]) -> Table | str:
         for original, now in sorted(each['paths'].items())
     ]
     if not rows:
-        return 'There is no old data on %s.' % answer['host']
+        return '\n'.join(notes) or 'There is no old data on %s.' % answer['host']
     return Table(
         (
             'COPY',
@@ -161,7 +166,8 @@ def _table(answer: dict[str, Any]) -> Table | str:
         rows,
         ('COPY', 'APPLICATION', 'KIND', 'SIZE', 'NOW', 'NEEDED FOR', 'DELETED AFTER (UTC)',
          'PROBLEM'),
-        'What has no date stays until you delete it: ringfleet delete-data COPY',
+        '\n'.join(['What has no date stays until you delete it: ringfleet delete-data COPY',
+                   *notes]),
     )
 
 

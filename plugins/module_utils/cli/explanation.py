@@ -8,39 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ..lib.texts import age
+from ..lib.texts import age, cause_of_move
 from . import tables
 
 _SHOWN = 3
-_LOGS = ' To find out why: ringfleet logs %(name)s'
-# By the state in "ringfleet ps".
-_ANSWERS = {
-    'running': 'runs on %(owner)s.',
-    'starting': 'is starting on %(owner)s. Its health check has not passed yet.',
-    'moving': 'is moving from %(owner)s to %(move_to)s. To follow it: ringfleet moves',
-    'finished': 'does not run: it has finished its work on %(owner)s.',
-    'stopped': 'does not run: it was stopped on %(owner)s. To start it, run "docker start" or '
-               '"docker compose start" there.',
-    'unhealthy': 'runs on %(owner)s, but its health check fails.' + _LOGS,
-    'restarting': 'keeps crashing on %(owner)s.' + _LOGS,
-    'exited': 'should run on %(owner)s, but a container has ended.' + _LOGS,
-    'paused': 'is paused on %(owner)s. To continue, run "docker unpause" there.',
-    'created': 'should run on %(owner)s, but a container was never started. "ringfleet status" '
-               'shows what to do.',
-    'missing': 'does not run: Docker on %(owner)s no longer has its containers. Deploy it again, '
-               'or give it up: ringfleet release %(name)s',
-    'unknown': 'may still run on %(owner)s, but Docker there does not answer. See "journalctl -u '
-               'docker" there.',
-}
-# By the trigger of a move.
-_CAUSES = {
-    'asked': '%(by)s moved it from %(source)s',
-    'drain': '%(source)s was drained',
-    'down': '%(source)s failed',
-    'contention': '%(source)s was overloaded',
-    'anomaly': 'it ran badly on %(source)s',
-    'rebalance': 'it was moved from %(source)s to spread the load',
-}
 
 
 class Explanation(NamedTuple):
@@ -57,15 +28,13 @@ class Explanation(NamedTuple):
     # The answer of failover.plan for its host.
     plan: Mapping[str, Any] | None = None
     host_names: Mapping[str, str] | None = None
-    # The applications of failed hosts, as in fleet.info, with ``is_paused``.
-    pending: Sequence[Mapping[str, Any]] = ()
 
     def text(self, wide: bool = False) -> str:
         """:param wide: also show scores, ids and the epoch."""
         if self.name in self.workloads.get('replicas', {}):
             return str(tables.replicas(self.workloads['replicas'][self.name]))
         row = self._row
-        lines = ['Application %s %s' % (self.name, self._answer()), *self._problems()]
+        lines = ['Application %s %s' % (self.name, row['text']), *self._problems()]
         if row['owner']:
             lines += [*self._origin(), *self._reports(wide), *self._mobility(), *self._notes()]
         if wide:
@@ -76,35 +45,6 @@ class Explanation(NamedTuple):
     @property
     def _row(self) -> Any:
         return self.workloads['workloads'][0]
-
-    def _answer(self) -> str:
-        row = self._row
-        if row['desired_state'] == 'released' and row['instance']:
-            return 'is no longer managed: it was released on %s.' % (
-                row['owner'] or row['previous'])
-        if not row['owner'] or row.get('removed'):
-            return ('does not run: it was removed. Deploy it again, or look for a restore point: '
-                    'ringfleet history %s' % self.name)
-        if row['not_reporting']:
-            return self._without_host()
-        if row['state'] == 'moving' and row['move_to'] in ('', row['owner']):
-            return 'is arriving on %(owner)s. To follow it: ringfleet moves' % row
-        return str(_ANSWERS.get(row['state'], 'is %(state)s on %(owner)s.') % row)
-
-    def _without_host(self) -> str:
-        row = self._row
-        if row['desired_state'] == 'stopped':
-            return ('does not run: it was stopped on %(owner)s, which is not reporting '
-                    '(%(not_reporting)s).' % row)
-        pending = next((each for each in self.pending if each['name'] == self.name), None)
-        if pending is None:
-            return ('may still run on %(owner)s, but that host is not reporting '
-                    '(%(not_reporting)s). "ringfleet status" shows what to do.' % row)
-        text = 'is down with its host %(host)s. '
-        if pending['under_way']:
-            return (text + 'Its failover is under way: %(reason)s.') % pending
-        remedy = 'Run "ringfleet unpause".' if pending['is_paused'] else 'Bring %(host)s back.'
-        return (text + 'It does not start elsewhere: %(reason)s. ' + remedy) % pending
 
     def _problems(self) -> Iterator[str]:
         # The command starts faster without their dataclasses.
@@ -125,8 +65,7 @@ class Explanation(NamedTuple):
             return
         last = next((each for each in self.moves['moves'] if each['outcome'] != 'aborted'), None)
         if last and last['target'] == row['owner']:
-            cause = _CAUSES.get(last['trigger'], 'it was moved from %(source)s')
-            yield 'It is there because %s.' % (cause % last)
+            yield 'It is there because %s.' % cause_of_move(last)
         elif row['previous'] in ('', row['owner']):
             yield 'It is there because it was deployed there.'
         else:

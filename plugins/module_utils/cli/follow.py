@@ -14,37 +14,20 @@ import threading
 import time
 from argparse import Namespace
 from collections import OrderedDict
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future, wait
 from functools import partial
-from typing import Any, NamedTuple, NoReturn, TextIO
+from typing import Any, NoReturn, TextIO
 
 from ..errors import RingfleetError
-from ..lib.timestamps import time_of
-from ..names import application_of
+from ..lib.log_line import LogLine
 from ..rpc.client import Client
 
 _PERIOD_S, _FIRST_ANSWER_S, _ANSWER_S = 0.5, 3.0, 1.0
 # After so many lines in one round, more are probably waiting.
 _MANY_LINES = 200
+_LINES = 100
 _REMEMBERED_LINES, _REMEMBERED_POSITIONS = 50000, 1000
-
-
-class LogLine(NamedTuple):
-    """``time_ns``: by the clock of its host. ``workload``: the application or its replica."""
-
-    time_ns: int
-    host: str
-    workload: str
-    container: str
-    text: str
-
-    def shown(self, name: str) -> str:
-        """With its origin, as far as the ``name`` that was asked for leaves that open."""
-        parts = [self.host] if self.workload != name else []
-        if self.container != application_of(name):
-            parts.append(self.container)
-        return '%s %s' % (time_of(self.time_ns // 10 ** 6), ' | '.join([*parts, self.text]))
 
 
 def follow(client: Client, arguments: Namespace) -> NoReturn:
@@ -56,7 +39,8 @@ def follow(client: Client, arguments: Namespace) -> NoReturn:
             arguments.out.write(text + '\n')
         arguments.out.flush()
 
-    follower = LogFollower(client, arguments.name, arguments.lines, arguments.say)
+    follower = LogFollower(client, arguments.name, arguments.lines or _LINES, arguments.say,
+                           services=arguments.services)
     try:
         while True:
             show(follower.next_lines())
@@ -111,7 +95,8 @@ class LogFollower:
 
     def __init__(self, client: Client, name: str, lines: int, say: Callable[[str], None],
                  start: Callable[[Callable[[], Any]], Future[Any]] = _on_thread,
-                 now_ns: Callable[[], int] = time.time_ns) -> None:
+                 now_ns: Callable[[], int] = time.time_ns, services: Sequence[str] = ()) -> None:
+        self._services = list(services)
         self._began_ns = now_ns()
         self._client = client
         self._say = say
@@ -165,7 +150,7 @@ class LogFollower:
         source.request = self._start(partial(
             self._client.call, 'logs.follow', name=source.workload, host=host,
             session=source.session, positions=positions, lines=source.lines,
-            began_ns=self._began_ns))
+            began_ns=self._began_ns, services=self._services))
         return source.request
 
     def _take(self, host: str, source: _LogSource) -> list[LogLine]:

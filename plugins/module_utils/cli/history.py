@@ -13,7 +13,7 @@ from ..errors import HistoryError
 from ..lib.texts import age, size_text
 from ..lib.timestamps import time_of
 from ..rpc import history as operations
-from ..rpc.client import Client
+from ..rpc.client import Client, person
 from .data import Answer, confirm
 from .tables import Table, clock
 
@@ -49,28 +49,11 @@ def history(client: Client, arguments: Namespace) -> Answer:
     rows = [(each['id'], _ago(each['taken_at'], now), clock(each['taken_at']),
              each.get('version_label', each['version']),
              size_text(each['size']) if each['has_data'] else '', ', '.join(each['places']),
-             _why(each, same), ', '.join(other['id'] for other in same))
-            for each, *same in _by_copy(found[0]['points'])]
+             each['why_text'], ', '.join(each['same_as']))
+            for each in operations.by_copy(found[0]['points'])]
     head = ('POINT', 'TAKEN', 'AT (UTC)', 'VERSION', 'SIZE', 'KEPT ON', 'WHY', 'SAME AS')
     return answer, Table(head, rows, ('POINT', 'TAKEN', 'VERSION', 'SIZE', 'KEPT ON', 'WHY'),
                          '\n'.join(notes)), is_well
-
-
-def _by_copy(points: list[operations.Answer]) -> list[list[operations.Answer]]:
-    """A copy that is kept for several reasons is a point for each. The first point of a group is
-    the one that other commands name.
-    """
-    groups: dict[object, list[operations.Answer]] = {}
-    for each in points:
-        copy = (each['taken_at'], each['version'], each['size'], each.get('is_other_branch'))
-        groups.setdefault(copy if each['has_data'] else each['id'], []).append(each)
-    return [sorted(group, key=lambda each: (each['why'] != 'manual', each['why'] == 'hourly'))
-            for group in groups.values()]
-
-
-def _why(point: operations.Answer, same: list[operations.Answer]) -> str:
-    reasons = [point, *(each for each in same if each['why'] != 'hourly')]
-    return '; '.join(map(operations.why, reasons))
 
 
 def _ago(at: int, now: int) -> str:
@@ -78,7 +61,7 @@ def _ago(at: int, now: int) -> str:
 
 
 def _summary(found: operations.Answer, now: int) -> tuple[object, ...]:
-    times = [each['taken_at'] for each, *_same in _by_copy(found['points']) if each['has_data']]
+    times = [each['taken_at'] for each in operations.by_copy(found['points']) if each['has_data']]
     return (found['name'] + ' (removed)' * found['is_removed'], len(times),
             *(_ago(each(times), now) if times else '' for each in (max, min)),
             sum(each['why'] == 'version' for each in found['points']),
@@ -153,7 +136,7 @@ def _in_place(client: Client, arguments: Namespace, found: operations.Answer) ->
     arguments.say(text)
     if not arguments.yes:
         confirm('Go on?', arguments.progress)
-    ended = operations.restore(client, found, arguments.progress.show)
+    ended = operations.restore(client, found, arguments.progress.show, by=person())
     return dict(found, **ended), ended['message'], ended['outcome'] == 'done'
 
 

@@ -28,9 +28,9 @@ HEALTHY, UNHEALTHY, INVALID, NO_ANSWER, INTERRUPTED = 0, 1, 2, 3, 130
 _WATCH_S = 2.0
 _CLEAR = '\033[H\033[2J'
 _COMPOSE = 'compose'
-# The commands that wait for an operation, and others that may take long.
+# The commands that wait for an operation, and those that pass on the output of other programs.
 _OPERATING = ('backup', 'restore', 'rollback', 'move', 'drill', 'scale', 'drain', 'operations')
-_SLOW = ('status', 'history', 'data', 'delete-data', 'destroy', 'start', 'release', 'send-files', 'notify')
+_PASSING_ON = (_COMPOSE, 'once')
 
 
 def seconds(text):
@@ -57,6 +57,7 @@ def _option(*names, **settings):
 
 _NAME = _option('name', metavar='APPLICATION')
 _COPY = _option('copy', metavar='COPY', help='its id, as "ringfleet data" shows it')
+_SINCE = _option('--since', default='', metavar='WHEN', help='a time such as 2h, 1d or "yesterday 14:00 UTC"')
 _YES = _option('--yes', action='store_true', help='do not ask')
 _DRY_RUN = _option('--dry-run', action='store_true', help='only show what would happen')
 # {command: (its function, its options)}
@@ -69,7 +70,9 @@ COMMANDS = {
     'hosts': (show.hosts, []),
     'top': (show.top, []),
     'why': (show.why, [_NAME]),
-    'logs': (show.logs, [_NAME, _option('-n', '--lines', '--tail', type=int, default=100, help='number of lines'),
+    'logs': (show.logs, [_NAME, _option('services', nargs='*', metavar='SERVICE', help='default: all'), _SINCE,
+                         _option('--until', default='', metavar='WHEN', help='only up to this time'),
+                         _option('-n', '--lines', '--tail', type=int, default=0, help='number of last lines; default: 100, or 10000 with --since'),
                          _option('-f', '--follow', action='store_true', help='go on and print new lines, also after a deployment, move or failover')]),
     'once': (jobs.once, [
         _option('job', metavar='JOB', help='a name that is the same on all hosts'),
@@ -83,7 +86,8 @@ COMMANDS = {
         _option('--clear', action='store_true', help='confirm that its last run has ended, and end the problem about that run'),
         _option('--forget', action='store_true', help='remove a job that is no longer scheduled'),
         _option('--force', action='store_true', help='clear or forget it even if it still runs')]),
-    'events': (show.events, [_option('-f', '--follow', action='store_true', help='go on and print new events')]),
+    'events': (show.events, [_option('name', nargs='?', default='', metavar='APPLICATION'), _SINCE,
+                             _option('-f', '--follow', action='store_true', help='go on and print new events')]),
     'plan': (show.plan, [_option('hosts', nargs='*', metavar='HOST')]),
     'moves': (show.moves, [_option('-a', '--all', action='store_true', help='show moves that have ended, too')]),
     'operations': (operations.operations, [
@@ -206,7 +210,8 @@ def _text(answer, shown, output):
 
 def _waiting(arguments):
     """The context in which a command shows signs of life. Scripts may read both streams of a command that only prints JSON."""
-    if arguments.command in _OPERATING or arguments.command in _SLOW and arguments.output != 'json':
+    is_quiet = arguments.output == 'json' or arguments.command in _PASSING_ON or getattr(arguments, 'follow', False)
+    if arguments.command in _OPERATING or not is_quiet:
         return arguments.progress.waiting('the end of all problems' if arguments.command == 'status' and arguments.wait else 'the hosts')
     return contextlib.nullcontext()
 

@@ -7,13 +7,13 @@ from __future__ import annotations
 import contextlib
 import time
 
-from ..errors import StateRefused
+from ..errors import ConfigError, StateRefused
+from ..rpc import history
 from . import tables
 from .explanation import Explanation
 
 _POLL_S = 1.0
-# States of applications that should run and do not.
-_TROUBLED = ('exited', 'missing', 'restarting', 'unhealthy', 'unknown')
+_STORY_S = 30 * 86400
 
 
 def ps(client, arguments):
@@ -21,9 +21,7 @@ def ps(client, arguments):
     answer = client.call('workload.info')
     answer['copies'] = client.call('staging.info')['copies']
     shown = answer if arguments.all else tables.without_removed(answer)
-    # Hosts that do not report may be in maintenance.
-    well = not answer['problems'] and not any(each['missing'] or each['not_reporting'] == 'down' or not each['not_reporting'] and each['state'] in _TROUBLED
-                                              for each in answer['workloads'] if not each.get('removed'))
+    well = not answer['problems'] and not any(each['tone'] == 'bad' for each in answer['workloads'])
     return answer, tables.workloads(shown, len(answer['workloads']) - len(shown['workloads'])), well
 
 
@@ -51,12 +49,7 @@ def why(client, arguments):
         # There is no forecast for a host that is down.
         with contextlib.suppress(StateRefused):
             plan = client.call('failover.plan', hosts=[row['owner']])
-    pending = []
-    if row['not_reporting']:
-        fleet, going_on = client.call('fleet.info'), client.call('failover.going_on')
-        pending = [dict(each, under_way=each['under_way'] or each['name'] in going_on, is_paused=bool(fleet['pause']['reason']))
-                   for each in fleet['failover']['pending']]
-    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names, pending), True
+    return dict(zip(('workloads', 'load', 'decisions', 'moves'), answers)), Explanation(name, *answers, files, plan, host_names), True
 
 
 def plan(client, arguments):
@@ -72,14 +65,14 @@ def moves(client, arguments):
 
 
 def events(client, arguments):
-    """Show the events of the last hour."""
-    answer = client.call('event.info', since_s=3600)
+    """Show the events of the last hour, or what has happened to an application in the last 30 days."""
+    answer = client.call('event.info', name=arguments.name, since=arguments.since, since_s=_STORY_S if arguments.name else 3600)
     if arguments.follow:
-        _follow(client, answer, arguments.say)
+        _follow(client, answer, arguments.name, arguments.say)
     return answer, tables.events(answer), True
 
 
-def _follow(client, answer, say):
+def _follow(client, answer, name, say):
     """Print events as they come, until the user interrupts that."""
     seen = set()
     while True:
@@ -88,17 +81,27 @@ def _follow(client, answer, say):
         for each in fresh:
             say('  '.join(filter(None, (tables.clock(each['sent_at']), each['host'], each['kind'], each['name'], each['detail']))))
         time.sleep(_POLL_S)
-        answer = client.call('event.info', since_s=120)
+        answer = client.call('event.info', name=name, since_s=120)
 
 
 def logs(client, arguments):
-    """Show the last log lines of an application, wherever it runs."""
+    """Show the log of an application, also from its earlier hosts and containers."""
+    since, until = arguments.since, arguments.until
+    if arguments.follow and (since or until):
+        raise ConfigError('--follow shows new lines, and takes no times', 'Leave out --follow, or use --tail.')
     if arguments.follow:
+        if arguments.services:
+            # It refuses a service that does not exist.
+            client.call('workload.logs', name=arguments.name, lines=1, services=arguments.services)
         # Other commands start faster without its imports.
         from .follow import follow
         follow(client, arguments)
-    answer = client.call('workload.logs', name=arguments.name, lines=arguments.lines)
-    return answer, answer['text'].rstrip('\n'), True
+    answer = history.patient(client).call('workload.logs', name=arguments.name, lines=arguments.lines, since=since, until=until, services=arguments.services)
+    for source, reason in answer['unread'].items():
+        arguments.say('The lines of %s are missing: %s' % (source, reason))
+    if answer['has_more'] and since and not arguments.lines:
+        arguments.say('These are only the last lines since that time. For earlier ones, add --until with the time of the first line.')
+    return answer, answer['text'].rstrip('\n'), not answer['unread']
 
 
 def ports(client, _arguments):
@@ -119,7 +122,7 @@ def copies(client, _arguments):
 def page(client, arguments):
     """Print the address of the live page about the fleet."""
     if arguments.html:
-        return {}, client.call('page.html'), True
+        return {}, history.page(client), True
     answer = client.call('page.url')
     if not answer['url']:
         return answer, 'The page is turned off: metrics_port is 0.', True

@@ -24,13 +24,14 @@ def status(client: Client, arguments: Namespace) -> tuple[dict[str, Any], str, b
     while True:
         answer = client.call('fleet.status', accept=arguments.accept)
         # People wait before they take a host away, so the copies must be complete.
-        is_well = not answer['problems'] and not (arguments.wait and answer.get('under_way'))
+        is_well = answer['is_well'] and not (arguments.wait and answer['under_way'])
         # Twice, because a watcher needs a moment to notice a deployment with plain Docker.
         if is_well and was_well or time.monotonic() >= deadline:
             break
         was_well = is_well
         time.sleep(_POLL_S)
-    lines = [answer['headline'], answer['summary'], *_lines(answer), answer['remedy'],
+    lines = [answer['headline'], answer['summary'], *_lines(answer),
+             *('NOT UP: %s' % each for each in answer['not_up']), answer['remedy'],
              *('UNDER WAY: %s' % each['text'] for each in answer.get('under_way', ())),
              *('NOTE: %s' % each for each in answer.get('remarks', ())),
              tables.costs(answer.get('costs', ())),

@@ -125,7 +125,7 @@ def workloads(answer, unshown=0):
         notes.extend([answer['problems'][each['name']]] if each['name'] in answer['problems'] else [])
         if each['move']:
             notes.append('moving to %s' % each['move_to'])
-        rows.append((each['name'], each['owner'], each['state'], each['epoch'], each['move'], each['image'], '; '.join(notes)))
+        rows.append((each['name'], each['owner'], each['shown_state'], each['epoch'], each['move'], each['image'], '; '.join(notes)))
     rows.extend((name, 'not managed', '', '', '', '', problem) for name, problem in sorted(answer['problems'].items()) if name not in named)
     rows.extend((each['name'], each['host'], 'copy', '', '', '', '; '.join(filter(None, (
         'of %s' % each['original'], each['port'] and '%(service)s at 127.0.0.1:%(port)d' % each, each['until'] and 'until %s UTC' % clock(each['until']),

@@ -23,6 +23,9 @@ class Events:
     :param on_event: called after each event, to wake the loop. :param path: file with the time of the last handled event, in Unix seconds.
     """
 
+    # Called with each event on the reading thread, for what cannot wait for the loop. It must not block.
+    tap = staticmethod(lambda event: None)
+
     def __init__(self, engine, clock, on_event, log, path):
         self._engine = engine
         self._clock = clock
@@ -83,6 +86,7 @@ class Events:
                 for event in self._engine.events(since):
                     since = max(since, event.at)
                     self._queue.put(event)
+                    self.tap(event)
                     self._on_event()
                     if self._stop.is_set():
                         return

@@ -252,8 +252,8 @@ class Engine(ABC):
         """Remove the name of an image, and the image if it has no other. Does nothing if it does not exist, or a container uses it."""
 
     @abstractmethod
-    def log_lines(self, ref, since_ns, limit):
-        """Log lines after ``since_ns``: ``[(nanoseconds, text), ...]``, oldest first, at most the last ``limit`` lines."""
+    def log_lines(self, ref, since_ns, limit, until_ns=0):
+        """Log lines after ``since_ns``: ``[(nanoseconds, text), ...]``, oldest first, at most the last ``limit`` lines up to ``until_ns``."""
 
     @abstractmethod
     def follow_log(self, ref, since_ns, limit):

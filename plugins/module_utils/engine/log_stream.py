@@ -9,8 +9,10 @@ container arrive even after its removal.
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import time
+from collections import deque
 from http import HTTPStatus
 from urllib.parse import urlencode
 
@@ -18,7 +20,8 @@ from ..errors import EngineError, EngineUnavailable
 from .layer import ns_of
 from .reader import REMEDY
 
-_CONNECT_S = 5.0
+_CONNECT_S, _WHOLE_S = 5.0, 20.0
+_CHUNK = 1 << 20
 # The socket holds only a few hundred lines, so Docker gets a moment to refill it.
 _GAP_S, _BURST_S = 0.005, 0.2
 # Without a terminal, each message has a header that ends with its length in four bytes.
@@ -26,10 +29,12 @@ _HEADER = 8
 _LONGEST_LINE = 1 << 16
 
 
-def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int) -> LogStream:
-    """As Engine.follow_log. :param url: of the engine's Unix socket."""
-    query = {'follow': 1, 'stdout': 1, 'stderr': 1, 'timestamps': 1, 'tail': limit or 'all',
-             'since': '%d.%09d' % divmod(since_ns + 1, 10 ** 9)}
+def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int,
+             until_ns: int = 0) -> LogStream:
+    """As Engine.follow_log, unless it ends at ``until_ns``. :param url: of the engine's socket."""
+    query = {'stdout': 1, 'stderr': 1, 'timestamps': 1, 'tail': limit or 'all',
+             'since': '%d.%09d' % divmod(since_ns + 1, 10 ** 9),
+             **({'until': '%d.%09d' % divmod(until_ns, 10 ** 9)} if until_ns else {'follow': 1})}
     connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
     try:
         connection.settimeout(_CONNECT_S)
@@ -41,6 +46,21 @@ def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int
         connection.close()
         raise EngineUnavailable('The Docker engine cannot be reached: %s' % exc, REMEDY) from exc
     return LogStream(connection, has_terminal)
+
+
+def last_lines(stream: LogStream, limit: int) -> list[tuple[int, str]]:
+    """Read a log to its end. Docker would count the last lines before it looks at their times."""
+    found: deque[tuple[int, str]] = deque(maxlen=limit)
+    deadline = time.monotonic() + _WHOLE_S
+    with contextlib.closing(stream):
+        while stream.is_open:
+            if time.monotonic() > deadline:
+                raise EngineError('It is too long to be searched in %d s. Name a later time to '
+                                  'begin with' % _WHOLE_S)
+            lines = stream.read(_CHUNK)
+            found.extend(lines)
+            time.sleep(0 if lines else _GAP_S)
+    return list(found)
 
 
 def without_headers(stream: bytes) -> bytes:

@@ -22,7 +22,7 @@ from .pending import ITS_HOST, NEWER_DATA, Wait
 # After its own boot, this host waits so many times longer, also for a host that it has seen since.
 _OUTAGES = 5
 _AWAY = 'it waits for %s, which is in maintenance and has newer data'
-_REMEDY = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy %s"'
+_REMEDY = '. The host may be booting after an outage. If it is not, run "ringfleet use-copy %s"'
 
 
 def boot_wait_until(clock: Clock, settings: Settings) -> int:

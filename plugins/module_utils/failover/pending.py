@@ -28,7 +28,7 @@ from ..store.interface import Store
 BEING_PLACED, MOVING = 'it is being placed', 'it is moving to %s'
 STOPPED_BY_USER = 'its user stopped it'
 NO_LEASE = 'it is exclusive and %s has no lease, so no other host may start it'
-NEWER_DATA = 'its host has newer data than the copies, and may return within %d s'
+NEWER_DATA = 'its host has newer data than the copies. Unless the host returns, a copy starts by itself within %d s'
 ROOM_IS_SHORT, PRIORITY_FIRST = 'room is short, and %s has a higher priority', 'applications of priority %d come first'
 # Kinds of waiting, as the metrics show them. Alerts depend on them: a workload without a place needs a person, a stopped one does not.
 UNDER_WAY, NO_PLACE, ITS_HOST, STOPPED, ITS_LEASE, OTHERS, NOT_ARMED = (
@@ -71,7 +71,7 @@ class PendingWorkloads:
         self._timed = set()
 
     def publish(self, waits):
-        """Write the reasons that changed. Different numbers in the same text are no change. Raises as the store does.
+        """Write the reasons that changed. Different numbers in the same text are no change, unless they count down a wait. Raises as the store does.
 
         :param waits: {failed host: {workload: reason}} of all failovers that this host coordinates. The reason '' stands for a failover in
             progress and keeps the reason that was published before.
@@ -81,7 +81,7 @@ class PendingWorkloads:
         for host in sorted(set(waits) | set(self._published)):
             before = self._published.get(host, {})
             reasons = {name: text or before.get(name, '') for name, text in waits.get(host, {}).items() if text or name in before}
-            if _bare(reasons) == _bare(before):
+            if _bare(reasons, timed) == _bare(before, timed):
                 continue
             try:
                 self._config.set_waits(host, Waits(self._settings.host, reasons, tuple(sorted(reasons.keys() & timed))))
@@ -139,5 +139,5 @@ def _timed_in(waits, coordinator):
     return waits.timed if waits.by == coordinator else ()
 
 
-def _bare(reasons):
-    return {name: without_figures(text) for name, text in reasons.items()}
+def _bare(reasons, timed):
+    return {name: text if name in timed else without_figures(text) for name, text in reasons.items()}

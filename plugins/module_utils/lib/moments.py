@@ -22,8 +22,8 @@ _TIME = re.compile(
 _LOCAL = re.compile(r'^local(?: time)? | ?local(?: time)?$', re.IGNORECASE)
 _UTC = re.compile(r'(?:utc|gmt)$')
 _ZONES = 'Add "UTC", "local" or an offset such as +01:00 to choose the time zone.'
-_REMEDY = ('Write a point of "ringfleet history", or a time such as "2 hours ago", "yesterday '
-           '14:00" or "2026-12-24 18:30". ' + _ZONES)
+_EXAMPLES = 'a time such as "2 hours ago", "yesterday 14:00" or "2026-12-24 18:30". ' + _ZONES
+_REMEDY = 'Write a point of "ringfleet history", or ' + _EXAMPLES
 # A script may pass the present time of a machine whose clock is a little ahead.
 _SKEW = timedelta(seconds=5)
 
@@ -34,13 +34,19 @@ def moment_of(text: str, now: int, zone: tzinfo = timezone.utc) -> int:
     :param now: wall-clock milliseconds. :param zone: that of the host, which "local" chooses.
     :raises HistoryError: it is no moment, could be two, or is in the future.
     """
+    return span_of(text, now, zone, '%r is neither a restore point nor a clear time', _REMEDY)[1]
+
+
+def span_of(text: str, now: int, zone: tzinfo, refusal: str = '%r is no clear time',
+            remedy: str = 'Write ' + _EXAMPLES) -> tuple[int, int]:
+    """The first and the last millisecond of that moment. Otherwise as ``moment_of``."""
     typed = ' '.join(unquoted(text).split())
     if doubt := ambiguity(re.sub(r'(?i)^-| ago$', '', _LOCAL.sub('', typed))):
         raise HistoryError('%r is unclear' % text[:80], doubt + '.')
     words, is_local = _LOCAL.subn('', typed.lower())
     ago_s = duration_s(re.sub(r'^an? ', '1 ', re.sub(r'^-| ago$', '', words)))
     if ago_s is not None and ago_s * 1000 <= now:
-        return now - ago_s * 1000
+        return now - ago_s * 1000, now - ago_s * 1000
     with contextlib.suppress(ValueError, OverflowError):
         present, time = datetime.fromtimestamp(now // 1000, zone), _TIME.search(words)
         has_zone = bool(_UTC.search(words) or time and (time[5] or time[6]))
@@ -55,8 +61,8 @@ def moment_of(text: str, now: int, zone: tzinfo = timezone.utc) -> int:
         if start > present.astimezone(timezone.utc) + _SKEW:
             raise HistoryError('%r is in the future: it means %s, and now it is %s' % (
                 text[:80], in_both_zones(_ms(start), zone), in_both_zones(now, zone)), _ZONES)
-        return _ms(end) - 1
-    raise HistoryError('%r is neither a restore point nor a clear time' % text[:80], _REMEDY)
+        return _ms(start), _ms(end) - 1
+    raise HistoryError(refusal % text[:80], remedy)
 
 
 def in_both_zones(at: int, zone: tzinfo) -> str:

@@ -7,6 +7,15 @@ from __future__ import annotations
 from .. import notation
 
 age, size_text = notation.age, notation.size_text
+# By the trigger of a move.
+_CAUSES = {
+    'asked': '%(by)s moved it from %(source)s',
+    'drain': '%(source)s was drained',
+    'down': '%(source)s failed',
+    'contention': '%(source)s was overloaded',
+    'anomaly': 'it ran badly on %(source)s',
+    'rebalance': 'it was moved from %(source)s to spread the load',
+}
 
 
 def liveness(host):
@@ -21,6 +30,11 @@ def clock_off(host):
     """By how much and in which direction a host's clock is off."""
     ahead = host['clock']['ahead_s']
     return "the clock of host %s is at least %.1f s %s this host's" % (host['host'], abs(ahead), 'ahead of' if ahead > 0 else 'behind')
+
+
+def cause_of_move(move):
+    """What follows "because". :param move: with ``trigger``, ``source`` and ``by``, as in the answer of move.info."""
+    return _CAUSES.get(move['trigger'], 'it was moved from %(source)s') % move
 
 
 def stuck(move):

@@ -12,7 +12,7 @@ from typing import Any
 
 from ..errors import HistoryError
 from ..notation import age, point_id_in, signed, size_text
-from .client import Client
+from .client import Client, asker
 from .operation_record import (
     BACKUP,
     DONE,
@@ -181,6 +181,30 @@ def why(point: Answer) -> str:
     return ': '.join(filter(None, (', '.join(filter(None, (text, *notes))), point.get('changes'))))
 
 
+def by_copy(points: list[Answer]) -> list[Answer]:
+    """The points as people see them. A copy that is kept for several reasons is a point for each,
+    but is shown once, as the point that other commands name.
+
+    ``same_as``: the ids of the others. ``why_text``: all reasons.
+    """
+    groups: dict[object, list[Answer]] = {}
+    for each in points:
+        copy = (each['taken_at'], each['version'], each['size'], each.get('is_other_branch'))
+        groups.setdefault(copy if each['has_data'] else each['id'], []).append(each)
+    ordered = (sorted(group, key=lambda each: (each['why'] != 'manual', each['why'] == 'hourly'))
+               for group in groups.values())
+    return [dict(first, same_as=[each['id'] for each in same], why_text='; '.join(
+        map(why, [first, *(each for each in same if each['why'] != 'hourly')])))
+        for first, *same in ordered]
+
+
+def page(client: Client) -> str:
+    """The page as one file, after the hosts have listed their points."""
+    if not client.call('watcher.status')['failures']:
+        info(client, '')
+    return str(patient(client).call('page.html'))
+
+
 def alternatives(found: Answer) -> list[str]:
     """What a plan leaves out, in sentences."""
     def ago(at: int | str) -> str:
@@ -262,7 +286,8 @@ def _effects_on_a_part(found: Answer) -> list[str]:
 def for_module(client: Client, found: Answer, check: bool, in_place: bool,
                **options: object) -> Answer:
     """Carry out a plan, and return the result of a module. :raises HistoryError: it has failed."""
-    ended, point = restore(client, found, bool, check=check, **options), found['point']
+    ended = restore(client, found, bool, check=check, by=asker(), **options)
+    point = found['point']
     if ended['outcome'] != 'done':
         raise HistoryError(ended['message'])
     result = {'point': point, 'host': found['host'], 'msg': ended['message'] or (

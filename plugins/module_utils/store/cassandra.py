@@ -14,6 +14,7 @@ from ..errors import OutcomeUnknown, StoreUnavailable
 from ..lib.ids import id_from
 from ..lib.timestamps import day_of, hour_of, hours_between
 from ..model import Heartbeat, ClusterEvent, Decision, HostLoad, LoadReport, MoveRow, Placement
+from ..names import application_of
 from .codec import to_cell, to_row
 from .connection import LWT, READ, RETRY_CONNECT_S, WRONG_PASSWORD
 from .interface import CONDITIONAL, Endpoint, OpenMove, Store, check_spec_size
@@ -273,8 +274,15 @@ class CassandraStore(Store):
         return {row.id: OpenMove(row.name or '', row.changed_at or 0) for row in self._read_rows(self._prepared.open_moves, (host,))}
 
     def put_event(self, event):
-        self._run(self._prepared.put_event, (_SHARD, hour_of(event.sent_at), event.id, event.kind, event.host, event.name,
-                                             event.move, event.detail, event.sent_at))
+        values = event.id, event.kind, event.host, event.name, event.move, event.detail, event.sent_at
+        self._run(self._prepared.put_event, (_SHARD, hour_of(event.sent_at), *values))
+        if event.name:
+            self._run(self._prepared.put_story, (application_of(event.name), *values))
+
+    def story(self, application, since_at):
+        first = id_from(max(0, int(since_at) - _ID_MARGIN_MS))
+        rows = self._read_rows(self._prepared.story, (application, first)) if application else self._read_rows(self._prepared.stories, (first,))
+        return sorted((ClusterEvent.from_dict(vars(row)) for row in rows if row.sent_at >= since_at), key=lambda each: (each.sent_at, each.id))
 
     def events(self, since_at):
         # 5 s into the future, since other hosts' clocks may be slightly ahead.

@@ -19,6 +19,7 @@ KEYSPACE = 'ringfleet'
 MOVES_TTL_S = 30 * 86400
 DECISIONS_TTL_S = 30 * 86400
 EVENTS_TTL_S = 7200
+STORIES_TTL_S = 30 * 86400
 INDEX_GRACE_S = 86400
 # Tables with deletions keep their tombstones this long, as Cassandra's own table of roles does. A node that was down for longer can bring rows back.
 DELETIONS_GRACE_S = 90 * 86400
@@ -84,6 +85,9 @@ TABLES = (
         '(shard, hour), id',
         "default_time_to_live = %d AND compaction = {'class': 'TimeWindowCompactionStrategy',"
         " 'compaction_window_unit': 'HOURS', 'compaction_window_size': 1}" % EVENTS_TTL_S),
+    # The events about applications once more, for people.
+    Table('stories', _columns('application text, id text, kind text, host text, name text, move text, detail text, sent_at bigint'),
+          '(application), id', 'default_time_to_live = %d AND gc_grace_seconds = %d' % (STORIES_TTL_S, INDEX_GRACE_S)),
     Table('decisions', _columns(
         '''host text, day text, id text, trigger text, name text, move text, choice text, reason text, weights text,
            candidates text, limits text, need text, rules text, decided_at bigint'''),

@@ -67,6 +67,9 @@ class Statements:
         self.put_event = prepare(
             'INSERT INTO {ks}.events (shard, hour, id, kind, host, name, move, detail, sent_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
         self.events = prepare('SELECT * FROM {ks}.events WHERE shard=? AND hour=? AND id>=?')
+        self.put_story = prepare('INSERT INTO {ks}.stories (application, id, kind, host, name, move, detail, sent_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
+        self.story = prepare('SELECT * FROM {ks}.stories WHERE application=? AND id>=?')
+        self.stories = prepare('SELECT * FROM {ks}.stories WHERE id>=? ALLOW FILTERING')
         self.put_decision = prepare('INSERT INTO {ks}.decisions (day, %s) VALUES (?%s)' % (
             ', '.join(DECISION_COLUMNS), ', ?' * len(DECISION_COLUMNS)))
         self.decisions = prepare('SELECT * FROM {ks}.decisions WHERE host=? AND day=?')

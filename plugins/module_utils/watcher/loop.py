@@ -24,6 +24,8 @@ _MESSAGE_S = 1.0
 _RETRY_S = 1.0
 # A task that has failed runs again after this time at the latest. Until then, the status reports its error.
 _AGAIN_S = 10.0
+# After so long in one task, what the others know is out of date.
+_HUNG_S = 10.0
 
 
 @dataclass
@@ -62,6 +64,7 @@ class Loop:
         self._hurried = set()
         self._logged = None
         self._message_due = self._alive_due = 0.0
+        self._blocking = None
         self.threads = {}
         self.message = ''
         # The parts of the message, without the errors of tasks.
@@ -105,8 +108,10 @@ class Loop:
         return (*(task.name for task in self._tasks), *(name for each in self._followers.values() for name, _call in each), *self.threads)
 
     def failures(self):
-        """{task: error} of the tasks that failed in their last run."""
-        return self._failures.all()
+        """{task: error} of the tasks that failed in their last run, or that block the loop."""
+        name, since = self._blocking or ('', self._clock.monotonic())
+        blocked_s = self._clock.monotonic() - since
+        return {**self._failures.all(), **({name: 'it has blocked the watcher for %d s' % blocked_s} if blocked_s >= _HUNG_S else {})}
 
     def cycle(self):
         """Run the tasks that are due. Returns the seconds until the next one is due."""
@@ -122,7 +127,9 @@ class Loop:
                 task.due = now + _RETRY_S
                 continue
             if task.jobs is None:
+                self._blocking = task.name, now
                 self._run(task)
+                self._blocking = None
             else:
                 task.again = not task.jobs.start(task.name, lambda task=task: self._run(task)) and is_hurried
             # After the run, because it may change the period: the check that finds a new move must soon be followed by the next one.

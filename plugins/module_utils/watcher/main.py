@@ -177,7 +177,7 @@ def serve(settings, secrets, make_store=_ring_store):
     servers = list(_servers(watcher, settings, log, on_bug))
     for each in servers:
         each.start()
-    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.protocol.checked(watcher.migrations.path_of_data), watcher.logs.read,
+    data_server = DataServer(os.path.join(settings.state_dir, 'transfer'), watcher.protocol.checked(watcher.migrations.path_of_data),
                              lambda text: watcher.peer_api.answer(text, on_bug), watcher.compose.connect, watcher.migrations.note_arrival,
                              watcher.protocol.checked(watcher.stored_logs.answer), watcher.transfer.patched, watcher.homes.deliver)
     data_server.start()

@@ -25,7 +25,7 @@ ROUTES = frozenset((
 ROUTES_STAY_S = 120.0
 # Besides those that only read: what running jobs call, and what people need to end an upgrade.
 METHODS = ('job.', 'lock.', 'compose.place', 'compose.key', 'workload.logs', 'logs.hosts',
-           'logs.follow', 'page.url', 'maintenance.', 'fleet.pause', 'host.join',
+           'logs.follow', 'logs.read', 'page.url', 'maintenance.', 'fleet.pause', 'host.join',
            'drain.cancel', 'workload.start_alone')
 
 

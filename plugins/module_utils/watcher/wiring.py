@@ -25,7 +25,7 @@ from ..cluster.detector.loss_vote import too_few
 from ..cluster.detector.outage import LastOutage
 from ..cluster.detector.probes import Routes
 from ..cluster.drain_request import Drains
-from ..cluster.events import OF_HOSTS, RESTORED, ClusterEvents
+from ..cluster.events import CRASHED, OF_HOSTS, RESTORED, ROLLED_BACK, ClusterEvents
 from ..cluster.hints.exchange import Hints
 from ..cluster.hints.message import HEARTBEATS, HOSTS, MOVES, NEWS, WORKLOADS
 from ..cluster.hints.notice import Content, Notice, verified
@@ -294,6 +294,7 @@ from .outside import Outside
 from .status.api import UNCOPIED, StatusApi
 from .status.fleet_api import FleetApi
 from .status.load_charts import LoadCharts
+from .status.kept_logs import KeptLogs
 from .status.logs import Logs
 from .status.metric import ProblemMetric
 from .status.page import Page
@@ -849,7 +850,8 @@ class Watcher:
             is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
                                *self.operations.subjects((DEPLOYMENT,))},
-            missing_reasons=self.missing.reasons, ran=self.stops.ran, hint=self.replacements.hint)
+            missing_reasons=self.missing.reasons, ran=self.stops.ran, hint=self.replacements.hint,
+            on_crash=partial(self._announce, CRASHED))
         self.empty_starts = EmptyStarts(
             inspector=self.inspector, ledger=self.ledger, log=self.log, records=self.records,
             stops=self.stops, workloads=self.workloads)
@@ -1031,7 +1033,8 @@ class Watcher:
             stops=self.stops, store=self.store, workloads=self.workloads,
             operations=self.operations)
         self.restorer = Restorer(
-            announce=self._announce_restore, replayer=self.replayer, switch=self._switch,
+            announce=partial(self._announce, RESTORED),
+            replayer=self.replayer, switch=self._switch,
             former_code=FormerCode(self.workloads.files.code, self.fetcher, self.records),
             former_files=FormerFiles(self.version_reader, self.records), timelines=self.timelines,
             replicas=self.rollback, sandbox=sandbox, catalogue=self.catalogue,
@@ -1091,7 +1094,8 @@ class Watcher:
             clock=self.clock, host=self.host, journal=self.journal,
             lookout=lookout, operations=self.operations, present=self.present,
             standings=self.standings, store=self.store, timelines=self.timelines, way_back=way_back,
-            pause_gate=self.pause_gate, last_pass=self.last_pass, judge=self.judge, shared=shared)
+            pause_gate=self.pause_gate, last_pass=self.last_pass, judge=self.judge, shared=shared,
+            announce=partial(self._announce, ROLLED_BACK))
         self.supervisions = Supervisions(
             clock=self.clock, host=self.host,
             last_pass=self.last_pass, lock=self.new_lock(), lookout=lookout, new_id=self.new_id,
@@ -1189,7 +1193,10 @@ class Watcher:
             clock=self.clock, engine=self.engine, host=self.host, last_pass=self.last_pass,
             lookups=self.lookups, members=self.members, replicas=self.replicas,
             own_copies=self.staging.own, store=self.store, transfer=self.transfer,
-            workloads=self.workloads)
+            workloads=self.workloads, for_each=self.for_each, kept=KeptLogs(
+                self.new_pool('kept logs', 2), clock=self.clock, engine=self.engine,
+                last_pass=self.last_pass, log=self.log, records=self.records))
+        self.engine_events.tap = self.logs.kept.event
 
     def _build_jobs(self) -> None:
         rows = JobRows(self.store)
@@ -1341,6 +1348,7 @@ class Watcher:
         aside(5.0, 'jobs', self.own_runs.run)
         every(5.0, 'hosts of jobs', self.run_hosts.run)
         every(30.0, 'followed logs', self.logs.sessions.expire)
+        self.loop.after('followed logs', 'kept logs', self.logs.kept.run)
         aside(2.0, 'drill', only(self.drills.run))
         if self._outside.receivers.urls or self._outside.receivers.ping or settings.hook_command:
             aside(election.PERIOD_S, 'sender', self.election.run)
@@ -1398,7 +1406,8 @@ class Watcher:
             ledger=self.ledger, offsite=self.offsite, operations=self.operations,
             recorder=self.recorder, records=self.records,
             replenisher=self.replenisher, settings=self.settings, standby=self.standby,
-            store=self.store, timelines=self.timelines, workloads=self.workloads))
+            store=self.store, timelines=self.timelines, workloads=self.workloads,
+            kept_logs=self.logs.kept))
         register(
             DestroyApi(
                 self.peer_api.call, catalogue=self.catalogue, for_each=self.for_each,
@@ -1443,7 +1452,8 @@ class Watcher:
                 reconciler=self.reconciler, refusals=self.refusals,
                 replicas=self.replicas, routes=self.routes, scheduler=self.scheduler,
                 settings=self.settings, store=self.store, transfer=self.transfer,
-                version=self.version, workloads=self.workloads))
+                version=self.version, workloads=self.workloads, config=self.config,
+                pending_workloads=self.pending_workloads))
         register(
             FleetApi(
                 arming=self.arming, clock=self.clock, config=self.config, lookups=self.lookups,
@@ -1684,11 +1694,11 @@ class Watcher:
         # The row follows.
         self.inspector.forget_writers([workload.id])
 
-    def _announce_restore(self, name: str, result: str) -> None:
+    def _announce(self, kind: str, name: str, detail: str) -> None:
         try:
-            self.events.send(RESTORED, name, detail=result)
+            self.events.send(kind, name, detail=detail)
         except StoreError as exc:
-            self.log.warning('the restore of %s is not announced: %s', name, exc)
+            self.log.warning('the event "%s" of %s is not recorded: %s', kind, name, exc)
 
     def _report_pending(self) -> None:
         rows = self._view().rows

@@ -93,7 +93,7 @@ def fleet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[LiveFleet]:
         return made
 
     live = LiveFleet(fleet_with_project(), folder)
-    server = DataServer(str(folder / "transfer"), None, None, None, connect)
+    server = DataServer(str(folder / "transfer"), None, None, connect)
     server.start()
     with socketserver.ThreadingUnixStreamServer(str(folder / "engine.sock"), Engine) as engine:
         threading.Thread(target=engine.serve_forever).start()

@@ -72,7 +72,7 @@ def test_status_does_not_promise_the_data_of_a_dead_host(fleet):
     power_off(fleet["h1"])
     fleet.run(260)
     text = ringfleet(fleet["h3"], "status", code=1)
-    assert "If the disk there has survived" in text and "or if it is lost, run: ringfleet accept-data shop" in text, text
+    assert "If the disk has survived" in text and "or if it is lost, run: ringfleet accept-data shop" in text, text
 
 
 def test_history_lists_a_copy_once(fleet):

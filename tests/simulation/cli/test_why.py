@@ -72,4 +72,4 @@ def test_it_tells_what_a_person_did(fleet):
     fleet.run(30)
     assert why(fleet)[0].startswith("Application web does not run: it was stopped on h1. To start it")
     ringfleet(fleet["h1"], "release", "web")
-    assert why(fleet) == ["Application web is no longer managed: it was released on h1."]
+    assert why(fleet) == ["Application web is no longer managed: it was released on h1, and may still run there."]

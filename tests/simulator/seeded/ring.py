@@ -24,7 +24,7 @@ CONDITIONAL_WRITE = '_cas'
 # Store method: table. The first argument determines the partition and so the replicas. WHOLE needs a quorum of every token range.
 READS = {'read': 'rows', 'scan': '', 'heartbeats': 'heartbeats', 'loads': 'loads', 'all_loads': '', 'placements': 'placements', 'spec': 'specs',
          'move': 'moves', 'moves': '', 'open_moves': 'moves_by_host', 'events': 'events', 'decisions': 'decisions',
-         'planned_moves': 'decisions'}
+         'planned_moves': 'decisions', 'story': ''}
 PLAIN_WRITES = {'put_heartbeat': 'heartbeats', 'put_loads': 'loads', 'put_placement': 'placements', 'drop_placement': 'placements', 'put_spec': 'specs',
                 'put_move': 'moves', 'index_move': 'moves_by_host', 'unindex_move': 'moves_by_host', 'put_event': 'events',
                 'put_decision': 'decisions', 'drop_specs': 'specs'}

@@ -36,6 +36,8 @@ from .condition import (
 _MOST_STATES = 100
 # For Compose to replace containers, and for their inspection.
 _CHANGE_S = 600.0
+# By then, the row of an application shows that a person has stopped it.
+_STOP_S = 15.0
 
 
 class Applications:
@@ -46,6 +48,8 @@ class Applications:
     ``ran``: whether the container with an id runs, or ran when Docker or this host went away.
     ``hint``: what else can be done about an application, to be added to its problem.
 
+    ``on_crash``: called with the application and a text.
+
     :param view: () to the cluster.snapshot.Snapshot of this host.
     :param missing: () to the names of the applications that Docker does not have.
     :param health_of: the last Health of the container with an id, or None.
@@ -55,7 +59,8 @@ class Applications:
                  health_of: Callable[[str], Health | None], clock: Any, *,
                  is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
                  missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
-                 hint: Callable[[str], str]) -> None:
+                 hint: Callable[[str], str], on_crash: Callable[[str, str], None]) -> None:
+        self._on_crash = on_crash
         self._is_docker_silent = is_docker_silent
         self._explained = explained
         self._missing_reasons = missing_reasons
@@ -68,6 +73,8 @@ class Applications:
         self._conditions: dict[str, Condition] = {}
         # {id of a container: its last exit code}. Docker forgets it at the next start.
         self._exit_codes = Notes()
+        # The ids of the containers whose present trouble was announced.
+        self._crashed: set[str] = set()
         self._missing_since: dict[str, float] = {}
         # {application: {container: id}} of those that should run.
         self._wanted: dict[str, dict[str, str]] = {}
@@ -107,11 +114,29 @@ class Applications:
                 # During a move the containers stop and start as the move needs it.
                 conditions[each.id] = before if row.move and before else next_condition(
                     before, health, now, row.exclusive, self._ran(each.id) or is_given_up)
+                self._note_crash(workload.name, each, before, conditions[each.id])
         self._missing_since = {
             name: self._missing_since.get(name, now) for name in self._missing()
             if view.rows[name].desired_state == WANTED}
         self._conditions, self._wanted = conditions, wanted
         self._exit_codes.retain(conditions)
+        self._crashed &= {ident for ident, each in conditions.items()
+                          if each.troubled_since is not None}
+
+    def _note_crash(self, name: str, container: Any, before: Condition | None,
+                    found: Condition) -> None:
+        """Once for each trouble, and at most CRASHES times an hour."""
+        if before is None or found.troubled_since is None or not found.exit_code:
+            return
+        if container.id not in self._crashed and len(found.crashes) <= CRASHES and (
+                found.repeats or found.state == RESTARTING or self._is_left_down(found)):
+            self._crashed.add(container.id)
+            self._on_crash(name, '%s has ended with exit code %d' % (
+                container.name, found.exit_code))
+
+    def _is_left_down(self, found: Condition) -> bool:
+        return found.state == EXITED and found.troubled_since is not None and (
+            self._clock.monotonic() - found.troubled_since >= _STOP_S)
 
     def states(self) -> dict[str, str]:
         """{application: its state} of those that do not just run."""
@@ -127,7 +152,9 @@ class Applications:
         """The same for the heartbeat, limited in number. ``*`` stands for all applications."""
         if self._is_docker_silent():
             return {'*': UNKNOWN}
-        return dict(list(self.states().items())[:_MOST_STATES])
+        # Those that are left out count as running.
+        return dict(sorted(self.states().items(), key=lambda each: each[1] == FINISHED)
+                    [:_MOST_STATES])
 
     def troubled(self) -> dict[str, str]:
         """{application: its state} of those that are a problem."""
@@ -152,10 +179,10 @@ class Applications:
                               % name, 'Deploy it again', application=name, grace_s=_CHANGE_S)
 
     def _unsettled(self) -> Iterator[Problem]:
-        """The applications that neither run well nor are a problem yet."""
+        """The applications that are no problem yet, and may get well without a person."""
         troubled = self.troubled()
         for name, state in self.states().items():
-            if name not in troubled and state not in (FINISHED, MISSING):
+            if name not in troubled and state not in (FINISHED, MISSING, EXITED):
                 yield Problem(kinds.CONTAINER_DOWN, 'application %s is %s' % (name, state),
                               application=name).under_way()
 

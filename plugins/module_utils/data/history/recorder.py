@@ -243,7 +243,7 @@ class VersionRecorder:
         self._change(row.name, partial(self._observed, seen, created_at))
 
     def _change(self, name: str, change: Callable[[Timeline], Timeline]) -> Timeline:
-        """As Timelines.change. Announces a deployment when its author becomes known."""
+        """As Timelines.change. Announces a deployment, and again if its author is known later."""
         def noting(line: Timeline) -> Timeline:
             before[:] = line.point.deployment, line.point.author
             return change(line)
@@ -251,9 +251,11 @@ class VersionRecorder:
         before: list[object] = []
         line = self._timelines.change(name, noting)
         point = line.point
-        if point.author and before != [point.deployment, point.author]:
+        is_new = bool(before[0]) and before[0] != point.deployment and point.why != REMOVAL
+        if is_new or point.author and before != [point.deployment, point.author]:
             self._events.send(DEPLOYED, name, detail='%s: %s' % (
-                signed(point.author, point.commit), point.changes or point.version))
+                signed(point.author, point.commit) or 'by an unknown author',
+                point.changes or point.version))
         return line
 
     def _observed(self, seen: Observation, created_at: int, line: Timeline) -> Timeline:

@@ -55,7 +55,7 @@ class StandbyApi:
         """All complete copies of data on other hosts. ``age_s``: how old the data is. ``usable``: whether a failover would start it; ``reason``: why not."""
         found, now, rows, known = [], self._clock.wall(), self._last_pass.view.rows, all_copies(self._store)
         root = folder_of(self._engine) if known else ''
-        witnesses = self._witnesses()
+        unfit = {**dict.fromkeys(self._witnesses(), _WITNESS), **{each.host: 'its host is down' for each in self._members.hosts() if each.state == DOWN}}
         for name, copies in sorted(known.items()):
             owner = rows[name].owner if name in rows else ''
             found.extend({'name': name, 'host': host, 'age_s': max(0, now - each.taken_at) // 1000, 'size': each.size,
@@ -63,7 +63,7 @@ class StandbyApi:
                           'stretched_s': copies.stretched_s, 'agents': list(each.agents), 'folder': posixpath.join(root, name, str(each.slot)),
                           'usable': not reason}
                          for host, each in sorted(copies.hosts.items()) if owner not in ('', host)
-                         for reason in [_WITNESS if host in witnesses else copies.flaw(rows[name], each, now)])
+                         for reason in [unfit.get(host) or copies.flaw(rows[name], each, now)])
         return {'observer': self._host, 'copies': found, 'problems': sorted({str(each) for each in self._standby.problems().values() if not each.grace_s})}
 
     @method('standby.use')

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 # pylint: disable=ansible-bad-function  # run_command needs an AnsibleModule.
-"""Answers the forced command of other hosts: shows logs, opens the Docker engine, answers requests of other watchers, and receives the data of workloads
+"""Answers the forced command of other hosts: opens the Docker engine, answers requests of other watchers, and receives the data of workloads
 that move to this host or have standby copies here.
 
 For data, it runs rsync as root, restricted to writing into one folder.
@@ -32,7 +32,6 @@ _ARGUMENTS = (r'--server -[lHogDtpAXSrIRz]+e[0-9]*\.[a-zA-Z]* (?:--compress-leve
               r'--stats -@-1 --numeric-ids --inplace \. \./')
 _COMMAND = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) ([0-9]+) ([^ ]+) (unsynced )?(blocks|%s)\n' % _ARGUMENTS)
 _SYNC = re.compile(r'([^ ]+) data ([0-9a-zA-Z-]{8,64}) sync\n')
-_LOGS = re.compile(r'[^ ]+ logs ([a-zA-Z0-9][a-zA-Z0-9_.@-]{0,381}) ([0-9]{1,5})\n')
 _OTHER = re.compile(r'([^ ]+) (call|deliver|docker|wal)\n')
 _IDLE_S = 30.0
 _REFUSED = 2
@@ -58,17 +57,16 @@ class DataServer(UnixServer):
     """Serves the forced command of the other hosts on a Unix socket.
 
     :param folder: state folder of the transfers. :param path_of: ``(source host, id of the move, number of the data)`` to the path on this host that may be
-        written; raises RingfleetError if there is none. :param logs_of: ``(workload, number of lines)`` to the last lines of its logs.
+        written; raises RingfleetError if there is none.
     :param answer: the text of a request of another watcher to the text of the answer. :param connect: name of a host to a new connection to the Docker
         engine for it; raises RingfleetError if it may have none. :param arrived: called with the id of the move and the path after each transfer.
     :param wal: as data.wal.stored.StoredLogs.answer. :param patched: SshTransfer.patched. :param deliver: as watcher.compose.homes.Homes.deliver.
     """
 
-    def __init__(self, folder, path_of, logs_of, answer=None, connect=None, arrived=None, wal=None, patched=None, deliver=None):
+    def __init__(self, folder, path_of, answer=None, connect=None, arrived=None, wal=None, patched=None, deliver=None):
         self._deliver = deliver
         self._wal = wal
         self._path_of = path_of
-        self._logs_of = logs_of
         self._answer = answer
         self._connect = connect
         self._arrived = arrived or (lambda _move, _path: None)
@@ -86,7 +84,7 @@ class DataServer(UnixServer):
 
         :param opened: contextlib.ExitStack that closes this socket.
         """
-        match, logs, other = _COMMAND.fullmatch(text), _LOGS.fullmatch(text), _OTHER.fullmatch(text)
+        match, other = _COMMAND.fullmatch(text), _OTHER.fullmatch(text)
         try:
             if other is not None and other.group(2) == 'docker':
                 return opened.enter_context(self._connect(other.group(1)))
@@ -99,14 +97,10 @@ class DataServer(UnixServer):
                 with open(files[0], encoding='utf-8', closefd=False) as request, open(files[1], 'w', encoding='utf-8', closefd=False) as stream:
                     stream.write(self._answer(request.read(MAX_BYTES)))
                 return 0
-            if logs is not None:
-                with open(files[1], 'w', encoding='utf-8', closefd=False) as stream:
-                    stream.write(self._logs_of(logs.group(1), int(logs.group(2))))
-                return 0
             if sync := _SYNC.fullmatch(text):
                 return self._sync_all(*sync.groups())
             if match is None:
-                raise RingfleetError('the request neither copies data nor shows logs')
+                raise RingfleetError('the request does not copy data')
             host, move, number, name, is_unsynced, arguments = match.groups()
             path = self._path_of(host, move, int(number))
         except RingfleetError as exc:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the ringfleet.core authors
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The forced command of the SSH user ``ringfleet``: receives an image, or lets the watcher receive data, show logs or open the Docker engine.
+"""The forced command of the SSH user ``ringfleet``: receives an image, or lets the watcher receive data, answer a call or open the Docker engine.
 
 It runs without privileges, for the other host that its second argument names. ``SSH_ORIGINAL_COMMAND`` is one of
 
@@ -10,7 +10,6 @@ It runs without privileges, for the other host that its second argument names. `
   The watcher runs it as root, restricted to this data of this move (data/transfer/data_server.py).
   With ``unsynced`` before ``--server``, it does not wait for the disk. ``data MOVE sync`` does that later.
   With ``blocks`` in place of rsync's options, the watcher patches large files (data/blocks/patched.py).
-- ``logs WORKLOAD LINES``: the watcher prints them.
 - ``call``: the watcher answers a request of the other watcher.
 - ``deliver``: the watcher runs "ringfleet --deliver", for a deployment that a controller has given to the other host.
 - ``wal``: the watcher stores and reads the logs of databases (data/transfer/channel.py).
@@ -86,13 +85,13 @@ def main(folder, host, command, stream):
     if image:
         receive_image(os.path.join(folder, 'incoming', '%s.tar' % image.group(1)), stream)
         return 0
-    if command.startswith(('data ', 'logs ')) or command in ('call', 'deliver', 'docker', 'wal'):
+    if command.startswith('data ') or command in ('call', 'deliver', 'docker', 'wal'):
         try:
             return hand_over(os.path.join(folder, SOCKET), host, command)
         except (FileNotFoundError, ConnectionError):
             sys.stderr.write('ringfleet: the watcher of this host does not run\n')
             return 1
-    sys.stderr.write('ringfleet: this key may only copy images and data, show logs and use Docker\n')
+    sys.stderr.write('ringfleet: this key may only copy images and data, call the watcher and use Docker\n')
     return 2
 
 

@@ -292,16 +292,6 @@ class SshTransfer:
             source = [path] if os.path.isfile(path) else ['--ignore-missing-args', '--from0', '--files-from=%s' % listed.name, path + '/']
             return _sent(self._run([*command, *_FOR_HOLES, *source, target], progress, None)[1])
 
-    def logs(self, row, name, lines):
-        """The last lines of the logs of a workload on the host of ``row``. :raises EngineError: with the last line that ssh printed."""
-        with self._ssh(row) as ssh_command:
-            done = subprocess.run([*ssh_command, '-l', USER, row.address, 'logs', name, str(lines)], stdin=subprocess.DEVNULL, capture_output=True,
-                                  check=False)
-        if done.returncode:
-            output = done.stderr.decode('utf-8', 'replace').strip().rpartition('\n')[2]
-            raise EngineError('The logs of %s on %s cannot be read: %s' % (name, row.host, output or 'ssh exited with status %d' % done.returncode))
-        return done.stdout.decode('utf-8', 'replace')
-
     def call(self, row, method, /, limit_s=None, **params):
         """The result of a method that the watcher on the host of ``row`` offers to other hosts.
 

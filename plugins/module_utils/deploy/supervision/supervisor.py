@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -90,7 +90,8 @@ class Supervisor:
                  lookout: Lookout, operations: OperationRunner, present: Present,
                  standings: Standings, store: Store, timelines: Timelines,
                  way_back: WayBack, pause_gate: PauseGate, last_pass: LastPass, judge: Judge,
-                 shared: SharedStandings) -> None:
+                 shared: SharedStandings, announce: Callable[[str, str], None]) -> None:
+        self._announce = announce
         self._judge = judge
         self._shared = shared
         self._last_pass = last_pass
@@ -428,6 +429,8 @@ class Supervisor:
         lines = [texts.runs_again(
             name, recreated, self._way_back.has_data(name, standing.good, containers),
             any(LABEL_STANDBY in labels_of(each) for each in containers))]
+        self._announce(name, 'by the fleet: %s %s' % (
+            texts.cause(deployed.end, standing.failure).partition('\n')[0], lines[0]))
         if kept:
             lines.append('The replaced files are kept as %s.' % ', '.join(kept))
         if untouched := ending.result.get('untouched'):

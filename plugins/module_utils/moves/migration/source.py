@@ -21,6 +21,7 @@ from ...engine.images import saved_as
 from ...engine.interface import Engine
 from ...errors import Conflict, EngineError, EngineUnavailable, FilesError, MoveRefused, NoSuchContainer, NotAdopted, RingfleetError, StoreError
 from ...lib.clock import Clock
+from ...lib.texts import cause_of_move
 from ...lib.turns import Turns
 from ...lib.workers import Lock
 from ...model import FAILOVER, RUNNING, START_FIRST, HostRow, MovePlan, WorkloadRow
@@ -339,7 +340,8 @@ class Source:
                 pass  # Already removed.
         if row.owner != self._host and plan.source == self._host and not kept_here:
             self._store.drop_placement(self._host, plan.name)
-        self._events.send(MOVED, plan.name, plan.id, '%s to %s' % (plan.source, plan.target))
+        cause = cause_of_move({'trigger': plan.trigger, 'source': plan.source, 'by': move_request(move).by if move.asked else 'the fleet'})
+        self._events.send(MOVED, plan.name, plan.id, '%s to %s, because %s' % (plan.source, plan.target, cause))
         self._record.step(move, state_machine.CLEANED, self._projects.copy(plan))
         self._ended(plan, state_machine.DONE if move.target_step in (state_machine.HEALTHY, state_machine.DONE) else state_machine.UNHEALTHY)
         self._leave(move, plan)

@@ -66,7 +66,7 @@ class GarbageCollector:
         self._not_before = {}
         self._removed = []
         self._data_due = 0.0
-        # {id of a stopped leftover copy: (its name, the paths of which only it has the writes)}
+        # {id of a stopped leftover copy: (its name, the paths of which only it has the writes, all its data in words)}
         self._stranded = Notes()
 
     def run(self):
@@ -94,7 +94,7 @@ class GarbageCollector:
         """The leftover copies that stay, because they have written to what their failover took for configuration."""
         return [Problem(kinds.DATA_LEFT_BEHIND, 'application %s lacks what it wrote to %s on %s before its failover' % (name, ', '.join(paths), self._host),
                         'Copy what you need from there. Then remove its stopped containers on that host, or use the module ringfleet.core.cleanup', name)
-                for name, paths in self._stranded.all().values() if paths]
+                for name, paths, _data in self._stranded.all().values() if paths]
 
     def _look(self, summary):
         """The ledger reports the writes to all data that it knew when the workload left."""
@@ -103,7 +103,8 @@ class GarbageCollector:
         known = {each.path for each in holding.places.values()} if holding is not None else ()
         with contextlib.suppress(NoSuchContainer):  # Its user has removed it.
             data = self._workloads.mounts(self._workloads.inspect(summary.id)).data
-            self._stranded.put(summary.id, (name, [each.path for each in data if each.kind != VOLUME and not each.read_only and each.path not in known]))
+            self._stranded.put(summary.id, (name, [each.path for each in data if each.kind != VOLUME and not each.read_only and each.path not in known],
+                                            [str(each) for each in data if not each.read_only]))
 
     def _care_for_data(self):
         """Finish what a crash interrupted."""
@@ -186,6 +187,11 @@ class GarbageCollector:
         data = [{'name': known['name'], 'instance': ident, 'at': known['at'], 'paths': known['paths']}
                 for ident, known in sorted(self._workloads.data.aside.listed().items()) if name in ('', known['name'])]
         return {'host': self._host, 'removed': removed, 'kept': kept, 'data': data}
+
+    @query('cleanup.stopped')
+    def stopped(self):
+        """The stopped leftover copies with data, which is not put aside yet."""
+        return [{'name': name, 'data': data} for name, _paths, data in sorted(self._stranded.all().values()) if data]
 
     @method('cleanup.run')
     def remove_now(self, name: str = ''):

@@ -116,7 +116,8 @@ class HistoryApi:
         self._transfer = transfer
         self._trials = trials
         self._present = present
-        self._recent, self._recent_until = History(), 0.0
+        self._recent: tuple[History, dict[str, list[tuple[int, int]]]] = History(is_pending=True), {}
+        self._recent_until = 0.0
         for kind in (record.RESTORE, record.ROLLBACK):
             operations.on_restart(kind, self._resume)
 
@@ -131,7 +132,7 @@ class HistoryApi:
         if recent and self._clock.monotonic() >= self._recent_until:
             self._recent_until = self._clock.monotonic() + _RECENT_S
             self._jobs.start('read', self._read_recent)
-        history = self._recent if recent else self._catalogue.read(name and _checked(name))
+        history, exact = self._recent if recent else self._read(name and _checked(name))
         owned = {application_of(row.name) for row in self._store.scan(WorkloadRow) if row.owner}
         heads, missed = self._timelines.heads(), missed_writes(self._store)
         return {'observer': self._host, 'now_at': self._clock.wall(), 'silent': history.silent,
@@ -141,9 +142,14 @@ class HistoryApi:
                 'has_unlisted': bool(history.archivist),
                 'pending': history.is_pending, 'applications': [
                     _application(points, branch_of(points, heads.get(each), self._clock.wall()),
-                                 history, each in owned, [] if recent else self._ranges(points),
-                                 missed)
+                                 history, each in owned,
+                                 exact[each], missed)
                     for each, points in sorted(history.by_name().items())]}
+
+    def _read(self, name: str) -> tuple[History, dict[str, list[tuple[int, int]]]]:
+        """With {application: the times that an exact restore reaches}."""
+        history = self._catalogue.read(name)
+        return history, {each: self._ranges(points) for each, points in history.by_name().items()}
 
     def _ranges(self, points: Sequence[Point]) -> list[tuple[int, int]]:
         has_streams = any(each.streams for each in points)
@@ -155,7 +161,7 @@ class HistoryApi:
                               history, self._clock.wall())
 
     def _read_recent(self) -> None:
-        self._recent = self._catalogue.read()
+        self._recent = self._read('')
 
     def password(self) -> Answer:
         """The passwords of the repositories, and where that of this host is."""
@@ -416,7 +422,7 @@ class HistoryApi:
                 folder: str = '', is_trial: bool = False, check: bool = False,
                 rollback: bool = False, until: int = 0, for_s: int = 0, way_in: str = '',
                 only: list = (),  # type: ignore[type-arg,assignment]
-                insists: bool = False) -> Answer:
+                insists: bool = False, by: str = '') -> Answer:
         """Begin what ``plan`` has answered: in place, under the name ``copy``, into a ``folder``,
         or as a trial. Returns ``host`` and ``id`` of the operation, which ``rollback`` names.
 
@@ -426,7 +432,7 @@ class HistoryApi:
             return self._ask(host, 'history.restore', name=name, point=point, host=host,
                              version=version, copy=copy, folder=folder, is_trial=is_trial,
                              check=check, rollback=rollback, until=until, for_s=for_s,
-                             way_in=way_in, only=list(only), insists=insists)
+                             way_in=way_in, only=list(only), insists=insists, by=by)
         if bool(copy) + bool(folder) + is_trial > 1:
             raise HistoryError('A restore cannot be a copy, a folder and a trial at once',
                                'Choose one of them.')
@@ -451,8 +457,8 @@ class HistoryApi:
             self._operations.check_free(name)
             kind, claim = record.ROLLBACK if rollback else record.RESTORE, name
             steps = self._recorded(
-                name, restorer.part(ident, name, point, only, insists, until) if only else
-                restorer.in_place(ident, name, point, version, until, rollback))
+                name, restorer.part(ident, name, point, only, insists, until, by) if only else
+                restorer.in_place(ident, name, point, version, until, rollback, by))
         if not check:
             self._operations.start(Operation(ident, kind, name, can_cancel=True), steps, claim,
                                    copy=copy, folder=folder)

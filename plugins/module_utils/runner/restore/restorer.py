@@ -162,7 +162,7 @@ class Restorer:
         return min(times, default=0)
 
     def in_place(self, ident: str, name: str, point_id: str, version_id: str,
-                 until: int = 0, is_rollback: bool = False) -> Steps[Ending]:
+                 until: int = 0, is_rollback: bool = False, by: str = '') -> Steps[Ending]:
         """Replace an application. :param version_id: the point with its files, or ''.
 
         :param until: the wall-clock millisecond of an exact restore.
@@ -184,7 +184,7 @@ class Restorer:
             self._timelines.restored(restored, ident)
             rolling = self._replicas.roll_out(
                 name, found.spec, lambda digest: self._operations.remember(ident, digest=digest))
-            return (yield from self._announced(name, rolling, point))
+            return (yield from self._announced(name, rolling, point, by))
         own = Fetched(found.spec, self._fetcher.point_folder(ident))
         head = self._timelines.read(name).point
         present = kept_if_any(self._store, self._key, name, head.spec_hash or before.spec_hash)
@@ -215,10 +215,10 @@ class Restorer:
             ident, name, point.id, with_data=point.has_data, restored=restored.to_dict(),
             old_position=position and {**position, 'generation': _AFTER_ALL_COPIES}, until=until)
         return (yield from self._announced(name, self._switch.begin(entry, found, files),
-                                           None if until else point))
+                                           None if until else point, by))
 
     def part(self, ident: str, name: str, point_id: str, services: Collection[str], insists: bool,
-             until: int) -> Steps[Ending]:
+             until: int, by: str = '') -> Steps[Ending]:
         """Replace only the data of some services. Arguments as for part_of and ``in_place``."""
         point, history = yield from self.find(name, point_id)
         before, folder = self._row(name), self._fetcher.point_folder(ident)
@@ -251,7 +251,7 @@ class Restorer:
             staying={each: here[each] for each in others}, restored=replace(
                 head, id=PART_OF + point.id, why=point.why, spec_hash=present.digest).to_dict())
         return (yield from self._announced(
-            name, self._switch.begin(entry, Manifest(spec, idle), FilePlan())))
+            name, self._switch.begin(entry, Manifest(spec, idle), FilePlan()), by=by))
 
     def _containers_of(self, spec: Spec) -> dict[str, str]:
         """{name: id} of those that are as in a Spec. The row follows a deployment only later."""
@@ -333,17 +333,18 @@ class Restorer:
                                          with_keys=point.has_data or row.owner != self._host)
 
     def _announced(self, name: str, steps: Steps[Ending],
-                   point: Point | None = None) -> Steps[Ending]:
+                   point: Point | None = None, by: str = '') -> Steps[Ending]:
+        asker = by and ' Requested by %s.' % by
         try:
             ending = yield from steps
         except HistoryError as exc:
-            self._announce(name, exc.message)
+            self._announce(name, exc.message + ('.' + asker if by else ''))
             raise
         text = ending.message.splitlines()[0]
         if point is not None and ending.outcome == DONE:
             data = ' with the data of %s' % time_of(point.taken_at) if point.has_data else ''
             text += ' That is %s%s.' % (point.version, data)
-        self._announce(name, text)
+        self._announce(name, text + asker)
         return ending
 
     def check_copy(self, name: str, others: Collection[str]) -> None:

@@ -33,6 +33,7 @@ from ...store.interface import Store
 from ...workloads.host_files import HostFiles
 from ...workloads.workloads import Workloads
 from ..compose.homes import record_of
+from ..status.kept_logs import KeptLogs
 from .belongings import Belongings, Item, Known
 
 LIST, DELETE = 'destroy.list_here', 'destroy.delete_here'
@@ -60,7 +61,9 @@ class Remains:
                  host: str, keeper: Keeper, key: bytes, ledger: Ledger, offsite: OffsiteCopier,
                  operations: OperationRunner, recorder: VersionRecorder, records: HostFiles,
                  replenisher: Replenisher, settings: Settings, standby: StandbyCopier,
-                 store: Store, timelines: Timelines, workloads: Workloads) -> None:
+                 store: Store, timelines: Timelines, workloads: Workloads,
+                 kept_logs: KeptLogs) -> None:
+        self._kept_logs = kept_logs
         self._jobs = jobs
         self._auditor = auditor
         self._data = workloads.data
@@ -187,6 +190,9 @@ class Remains:
             stays = found.container_in(paths := sorted(each['paths'].values()))
             yield Item('%s in %s' % (each['kind'], ', '.join(paths)),
                        None if stays else partial(self._data_api.delete_now, each), stays, True)
+        if self._kept_logs.of(name):
+            yield Item('logs of former containers', partial(self._kept_logs.delete, name),
+                       is_copy=True)
         if not self._settings.history_percent and self._keeper.writer.exists():
             yield Item('its restore points, if it has any', stays='history is off there')
         if (points := self._keeper.repository.points(name)) or name in self._unpruned.entries():

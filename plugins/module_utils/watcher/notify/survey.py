@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from ...cluster.detector.probes import Routes
 from ...cluster.host_states import LEFT
+from ...cluster.load.condition import EXITED
 from ...cluster.membership import Membership
 from ...cluster.scheduler.cooldown import DOWN
 from ...errors import RingfleetError
@@ -97,7 +98,9 @@ class Surveyor:
         return FleetState(
             self._by_key(problems), silent=frozenset(silent), unseen=frozenset(unseen),
             knows_risks=api.call('failover.plan', accept=[])['armed'],
-            unsettled=frozenset(each['application'] for each in status['under_way']) - {''},
+            unsettled=frozenset(each['application'] for each in status['under_way']).union(
+                each['name'] for each in api.call('workload.info', prefetched=False)['workloads']
+                if each['state'] == EXITED) - {''},
             is_changing=is_changing, first=(status['headline'], status['summary']),
             last=(status['remedy'],))
 

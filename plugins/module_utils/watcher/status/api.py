@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ...cluster.config import ClusterConfig
 from ...cluster.detector.clock_skew import is_off
 from ...cluster.detector.detector import FailureDetector
 from ...cluster.detector.heartbeats import Heartbeats
@@ -26,9 +27,11 @@ from ...cluster.workload_status import OURS
 from ...data.transfer.ssh import SshTransfer
 from ...engine.create_request import masked
 from ...errors import EngineError, EngineUnavailable, NoSuchContainer
+from ...failover.pending import PendingWorkloads
 from ...failover.rehearsal.refusals import FleetRefusals
 from ...lib.bulk import at_once
 from ...lib.clock import Clock
+from ...lib.moments import span_of
 from ...lib.observability.own_problems import OwnProblems
 from ...lib.workers import ForEach
 from ...model import WorkloadRow
@@ -47,7 +50,7 @@ from ..loop import Loop
 from . import host_problems
 from .devices import hosts_with_devices
 from .problems import examine
-from .workload_states import state_of
+from .workload_states import Pending, standing_of
 
 # The method of the owner behind workload.uncopied.
 UNCOPIED = 'workload.changed_files'
@@ -64,7 +67,9 @@ class StatusApi:
                  heartbeats: Heartbeats, host: str, key: bytes, last_pass: LastPass, lease: Lease, lease_watch: ExpiryWatch, leases: LeaseController,
                  lookups: Lookups, loop: Loop, members: Membership, own_problems: OwnProblems, protocol: FleetProtocol, reconciler: Reconciler,
                  refusals: FleetRefusals, replicas: Replicas, routes: Routes, scheduler: ClusterSnapshot, settings: Settings, store: Store,
-                 transfer: SshTransfer, version: str, workloads: Workloads):
+                 transfer: SshTransfer, version: str, workloads: Workloads, config: ClusterConfig, pending_workloads: PendingWorkloads):
+        self._config = config
+        self._pending_workloads = pending_workloads
         self._api = api
         self._applications = applications
         self._clock = clock
@@ -172,7 +177,7 @@ class StatusApi:
 
     @query('workload.info')
     def workload_info(self, name: str = '', prefetched: bool = True):
-        """Each workload's row and why it cannot move. Workloads on this host also have their local status and masked creation request.
+        """Each workload's row, its workload_states.Standing, and why it cannot move. Workloads on this host also have their local status and masked creation request.
 
         :param prefetched: find out which backups have the images of each workload. That takes two requests to the ring for each host.
         """
@@ -193,7 +198,7 @@ class StatusApi:
         found, refusals = [], self._refusals.all()
         states = {owner: heartbeat.load.states for owner in owners if (heartbeat := self._heartbeats.heartbeat_of(owner))}
         states[self._host] = self._applications.shared_states()
-        missing = self._reconciler.missing()
+        missing, pending = self._reconciler.missing(), self._pending()
         for row in rows:
             lock = lock_of(row, self._clock.wall())
             shown = replace(row, locked_by=lock.by, locked_for=lock.reason, locked_until=lock.until) if lock else released(row)
@@ -205,7 +210,8 @@ class StatusApi:
                         not_reporting=not_reporting.get(row.owner, ''), pinned=list(reasons[row.owner].get(row.name, ())),
                         prefetched_on=list(has_image.get(row.owner, {}).get(row.name, ())), changed_files=files, requests=None)
             data['removed'] = data['missing'] and row.name not in missing
-            data['state'] = state_of(data, states.get(row.owner, {}))
+            report = reports[row.owner].get(row.name)
+            data.update(standing_of(data, states.get(row.owner, {}), report, pending.get(row.name))._asdict(), has_data=bool(report and report.data))
             refused = refusals.against(row.name, backups.get(row.owner, ()))
             data['refused'] = {host: reasons for host, reasons in refused.items() if host != row.owner}
             data['devices'] = hosts_with_devices(row.name, reports[row.owner].values(), self._members.hosts()) if name and row.owner else None
@@ -214,6 +220,11 @@ class StatusApi:
             found.append(data)
         return {'observer': self._settings.host, 'workloads': found, 'problems': {key: str(each) for key, each in self._reconciler.problems().items()},
                 **({'replicas': replicas} if replicas else {})}
+
+    def _pending(self):
+        known = self._pending_workloads.known()
+        going_on, is_paused = self._pending_workloads.going_on(known), bool(known and self._config.pause().reason)
+        return {each['name']: Pending(each['reason'], each['under_way'], each['name'] in going_on, is_paused) for each in known}
 
     @query('workload.uncopied')
     def workload_uncopied(self, name: str):
@@ -248,12 +259,17 @@ class StatusApi:
     # -- events and this watcher ------------------------------------------------------------------------------------
 
     @query('event.info')
-    def event_info(self, since_s: int = 3600, kind: str = ''):
-        """Events of the last ``since_s`` seconds, oldest first."""
-        since_s = min(max(since_s, 1), self._settings.event_ttl_s)
-        found = self._store.events(self._clock.wall() - since_s * 1000)
+    def event_info(self, since_s: int = 3600, kind: str = '', name: str = '', since: str = ''):
+        """Events of the last ``since_s`` seconds, or ``since`` a time as people write it, oldest first. ``name``: only those about this application."""
+        now = self._clock.wall()
+        first, recent = span_of(since, now, self._clock.zone())[0] if since else now - max(since_s, 1) * 1000, now - self._settings.event_ttl_s * 1000
+        found = self._store.story(application_of(check_workload_name(name)), first) if name else self._store.events(max(first, recent))
+        if name and not found:
+            self._lookups.rows_of(name)
+        if not name and first < recent:
+            found = [each for each in self._store.story('', first) if each.sent_at < recent] + found
         return {'observer': self._settings.host,
-                'events': [each.to_dict() for each in found if kind in ('', each.kind) and selects('', each.name)]}
+                'events': [each.to_dict() for each in found if kind in ('', each.kind) and selects(name, each.name)]}
 
     @query('watcher.status')
     def watcher_status(self):

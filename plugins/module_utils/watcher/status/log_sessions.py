@@ -10,7 +10,7 @@ begins a new one.
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -19,7 +19,8 @@ from ...engine.layer import ns_of
 from ...engine.log_stream import LogStream
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
 from ...lib.clock import Clock
-from ...names import LABEL_TWIN_FOR, application_of, container_of, is_one_off, workload_of
+from ...names import LABEL_SERVICE, LABEL_TWIN_FOR, application_of, container_of
+from .kept_logs import application_in
 
 MOST_LINES = 10000
 _ANSWER_BYTES = 1 << 20
@@ -66,7 +67,7 @@ class LogSessions:
         self._lock = threading.Lock()
 
     def read(self, name: str, ident: str, positions: dict[str, int],
-             lines: int, began_ns: int) -> list[dict[str, Any]]:
+             lines: int, began_ns: int, services: Collection[str] = ()) -> list[dict[str, Any]]:
         """The containers of a workload on this host, each with its new lines.
 
         :param positions: by id and by name of a container, as earlier answers gave them.
@@ -79,7 +80,9 @@ class LogSessions:
             self._check(name)
             session = _LogSession()
         try:
-            return self._read(session.containers, application_of(name), positions, lines, began_ns)
+            listed = {each.id: each for each in self.containers(application_of(name))
+                      if not services or each.labels.get(LABEL_SERVICE, each.name) in services}
+            return self._read(session.containers, listed, positions, lines, began_ns)
         finally:
             session.used = self._clock.monotonic()
             with self._lock:
@@ -95,9 +98,8 @@ class LogSessions:
                     streams -= len(session.containers)
                     self._idle.pop(ident).close()
 
-    def _read(self, followed: dict[str, _Followed], application: str, positions: dict[str, int],
-              lines: int, began_ns: int) -> list[dict[str, Any]]:
-        listed = {each.id: each for each in self._containers(application)}
+    def _read(self, followed: dict[str, _Followed], listed: dict[str, Summary],
+              positions: dict[str, int], lines: int, began_ns: int) -> list[dict[str, Any]]:
         for ident, container in listed.items():
             followed.setdefault(ident, _Followed(container_of(container.name, ident)))
         found: list[dict[str, Any]] = []
@@ -123,13 +125,11 @@ class LogSessions:
                 del followed[ident]
         return _last(found, lines) if lines else found
 
-    def _containers(self, application: str) -> list[Summary]:
+    def containers(self, application: str) -> list[Summary]:
         """Without those that have never run: their names and logs may be incomplete."""
-        own = [each for each in self._engine.containers() if not is_one_off(each.labels)
-               if workload_of(container_of(each.name, each.id), each.labels) == application]
-        twins = [each for each in self._engine.helpers()
-                 if each.labels.get(LABEL_TWIN_FOR) == application]
-        return [each for each in own + twins if each.state != 'created']
+        twins = [each for each in self._engine.helpers() if LABEL_TWIN_FOR in each.labels]
+        return [each for each in self._engine.containers() + twins if each.state != 'created'
+                if application_in(each.id, each.name, each.labels) == application]
 
     def _open(self, container: Summary, followed: _Followed, positions: dict[str, int],
               lines: int, began_ns: int) -> list[tuple[int, str]]:

@@ -4,30 +4,42 @@
 """Shows the logs of a workload on any host, wherever it runs."""
 from __future__ import annotations
 
-from ...cluster.host_states import MEMBERS
+from ...cluster.events import ADOPTED, DEPLOYED
+from ...cluster.host_states import LEFT, MEMBERS
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
 from ...cluster.membership import Membership
 from ...cluster.staging_copies import staging_copies
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine
-from ...errors import EngineError, NoSuchContainer, UnknownWorkload
+from ...errors import ConfigError, EngineError, NoSuchContainer, RingfleetError, UnknownWorkload
 from ...lib.clock import Clock
-from ...lib.timestamps import time_of
+from ...lib.log_line import LogLine
+from ...lib.moments import span_of
+from ...lib.workers import ForEach
 from ...model import WorkloadRow
-from ...names import application_of, check_workload_name, replica_name, selects
+from ...moves.migration.request import readable_plan
+from ...names import application_of, check_workload_name, is_replica, replica_name, selects
 from ...replicas.controller import Replicas
 from ...rpc.registry import method
 from ...store.interface import Store
 from ...workloads.workloads import Workloads
+from .kept_logs import KEPT_MS, KeptLogs, empty_log, last_within
 from .log_sessions import MOST_LINES, LogSessions
+
+_LINES, _MOST_EVENTS = 100, 200
+# As JSON, a control character takes six bytes.
+_ANSWER_BYTES, _ANSWER_S = 2 << 20, 25
 
 
 class Logs:
     """The logs of the workloads that run on this host, and of others through their hosts. :param own_copies: as Staging.own."""
 
     def __init__(self, *, clock: Clock, engine: Engine, host: str, last_pass: LastPass, lookups: Lookups, members: Membership, replicas: Replicas,
-                 own_copies, store: Store, transfer: SshTransfer, workloads: Workloads):
+                 own_copies, store: Store, transfer: SshTransfer, workloads: Workloads, for_each: ForEach, kept: KeptLogs):
+        self.kept = kept
+        self._clock = clock
+        self._for_each = for_each
         self._own_copies = own_copies
         self._store = store
         self._engine = engine
@@ -41,14 +53,41 @@ class Logs:
         self.sessions = LogSessions(engine, clock, self._check_here)
 
     @method('workload.logs')
-    def logs(self, name: str, lines: int = 100):
-        """The last lines of all containers of a workload, in the order of their times. :raises EngineError: its host does not answer."""
-        rows, lines = self._rows_of(name), min(max(lines, 1), MOST_LINES)
-        if rows[0].name == name:
-            return {'name': name, 'host': rows[0].owner or self._host, 'text': self._text(rows[0], lines)}
-        found = [(*line.split(' UTC ', 1), row.owner) for row in rows for line in self._text(row, lines).split('\n') if ' UTC ' in line]
-        return {'name': name, 'host': ', '.join(row.owner for row in rows),
-                'text': ''.join('%s UTC %s | %s\n' % (at, host, text) for at, text, host in sorted(found, key=lambda line: line[0])[-lines:])}
+    def logs(self, name: str, lines: int = 0, since: str = '', until: str = '', services: list = ()):
+        """The last lines of a workload from its present and earlier hosts and containers, by time.
+
+        ``unread``: {host or container: why its log is missing}. ``has_more``: older lines were left out. :param lines: 0 for the default.
+        """
+        rows, now, zone = self._rows_of(name), self._clock.wall(), self._clock.zone()
+        lines = min(max(lines or (MOST_LINES if since else _LINES), 1), MOST_LINES)
+        since_ns, until_ns = span_of(since, now, zone)[0] * 10 ** 6 - 1 if since else 0, (span_of(until, now, zone)[1] + 1) * 10 ** 6 - 1 if until else 0
+        if until and since_ns >= until_ns:
+            raise ConfigError('The time "since" is after the time "until"', 'Swap them.')
+        present = {row.owner or self._host: row.name for row in rows}
+        former = [] if is_replica(name) else self._former_hosts(name, rows)
+        workloads = {**{host: name for host in former if host not in present}, **present}
+        # One more line shows whether there are more.
+        params = {'name': name, 'lines': lines + 1, 'since_ns': since_ns, 'until_ns': until_ns, 'services': list(services)}
+        answers, unread = {}, {}
+
+        def ask(host):
+            try:
+                answers[host] = self.read(**params) if host == self._host else self._on(host, 'logs.read', **params)
+                unread.update(answers[host]['unread'])
+            except RingfleetError as exc:
+                unread[host] = exc.message
+
+        self._for_each(ask, list(workloads))
+        known = sorted({each for answer in answers.values() for each in answer['services']})
+        if known and not unread and (unknown := [each for each in services if each not in known]):
+            raise ConfigError('Application %s has no service %r' % (name, unknown[0][:80]), 'Name one of %s.' % ', '.join(known))
+        whole_since_ns = max((each['whole_since_ns'] for each in answers.values()), default=0)
+        found = [each for each in _merged({host: answers[host] for host in workloads if host in answers}, workloads) if each.time_ns >= whole_since_ns]
+        shown = found[-lines:]
+        shown = shown[len(shown) - len(last_within([(0, each.text) for each in shown], _ANSWER_BYTES)):]
+        with_host = any(each.host not in present for each in shown)
+        return {'name': name, 'host': ', '.join(present), 'text': ''.join(each.shown(name, with_host) + '\n' for each in shown),
+                'unread': dict(sorted(unread.items())), 'has_more': len(found) > len(shown) or bool(whole_since_ns)}
 
     @method('logs.hosts')
     def hosts(self, name: str):
@@ -57,14 +96,12 @@ class Logs:
         return {host: row.name for row in rows for host in (row.owner, row.move_to) if host}
 
     @method('logs.follow')
-    def follow(self, name: str, host: str, session: str, positions: dict, lines: int, began_ns: int):
+    def follow(self, name: str, host: str, session: str, positions: dict, lines: int, began_ns: int, services: list = ()):
         """As LogSessions.read, on any host. :raises EngineError: the host does not answer, or cannot do this."""
         if host == self._host:
-            return self.sessions.read(name, session, positions, min(lines, MOST_LINES), began_ns)
-        row = self._members.of(host)
-        if row is None or row.state not in MEMBERS:
-            raise EngineError('Host %s is down' % host)
-        return self._transfer.call(row, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns)
+            return self.sessions.read(name, session, positions, min(lines, MOST_LINES), began_ns, services)
+        return self._on(host, 'logs.follow', name=name, host=host, session=session, positions=positions, lines=lines, began_ns=began_ns,
+                        services=list(services))
 
     def _check_here(self, name):
         """Other hosts may read only the logs of managed workloads."""
@@ -86,22 +123,53 @@ class Logs:
         rows = [WorkloadRow(replica_name(application, host), host) for host, each in sorted(found.items()) if each.containers]
         return [row for row in rows if selects(name, row.name)]
 
-    def _text(self, row, lines):
-        if row.owner in ('', self._host):
-            return self.read(row.name, lines)
-        return self._transfer.logs(self._lookups.hosts_of(row.owner)[0], row.name, lines)
+    def _former_hosts(self, name, rows):
+        """The hosts that may still have logs of an application."""
+        story = self._store.story(application_of(name), self._clock.wall() - KEPT_MS)
+        plans = [readable_plan(self._store.move(each)) for each in {each.move for each in story[-_MOST_EVENTS:]} - {''}]
+        found = {*(each.host for each in story if each.kind in (ADOPTED, DEPLOYED)), *(host for row in rows for host in (row.previous, row.move_to)),
+                 *(host for plan in plans if plan for host in (plan.source, plan.target))}
+        return sorted(row.host for row in self._members.hosts() if row.host in found and row.state != LEFT)
 
-    def read(self, name, lines):
-        """The same for a managed workload of this host, as text. Each line begins with its time and, in a project, with the container."""
-        check_workload_name(name)
+    def _on(self, host, method_name, /, **params):
+        row = self._members.of(host)
+        if row is None or row.state not in MEMBERS:
+            raise EngineError('Host %s is down' % host)
+        return self._transfer.call(row, method_name, limit_s=_ANSWER_S, **params)
+
+    @method('logs.read')
+    def read(self, name: str, lines: int, since_ns: int, until_ns: int, services: list):
+        """What this host has: ``logs``, each a kept_logs.ContainerLog; ``services``, also those that were not asked for; ``unread``."""
+        application, unread = application_of(check_workload_name(name)), {}
+        logs = {each['id']: each for each in self.kept.of(application)}
         # The view lacks a replica that has just started.
-        is_listed = application_of(name) in self._workloads.replicated or name in self._own_copies()
-        here = self._workloads.list() if is_listed else self._last_pass.view.managed
-        workload = next((each for each in here if each.name in (name, application_of(name))), None)
-        if workload is None:
-            raise NoSuchContainer('Application %s is not on %s' % (name, self._host))
-        found = []
-        for each in workload.containers:
-            prefix = '%s | ' % each.name if len(workload.containers) > 1 else ''
-            found.extend((at, prefix + text) for at, text in self._engine.log_lines(each.id, 0, lines))
-        return ''.join('%s %s\n' % (time_of(at // 10 ** 6), text) for at, text in sorted(found, key=lambda line: line[0])[-lines:])
+        is_managed = application in self._workloads.replicated or name in self._own_copies() or any(
+            application_of(each.name) == application for each in self._last_pass.view.managed)
+        present = {each.id: empty_log(each.id, each.name, each.labels) for each in (self.sessions.containers(application) if is_managed else ())}
+        for ident, log in present.items():
+            try:
+                if not services or log['service'] in services:
+                    log['lines'] = self._engine.log_lines(ident, since_ns, lines, until_ns)
+                logs[ident] = log
+            except NoSuchContainer:
+                # It was replaced just now.
+                continue
+            except EngineError as exc:
+                unread['%s on %s' % (log['name'], self._host)] = exc.message
+        wanted = [dict(each, lines=[line for line in each['lines'] if since_ns < line[0] <= (until_ns or line[0])])
+                  for each in logs.values() if not services or each['service'] in services]
+        merged = sorted((tuple(line) for each in wanted for line in each['lines']), key=lambda line: line[0])[-lines:]
+        fitting = last_within(merged, _ANSWER_BYTES)
+        return {'logs': [dict(each, lines=[line for line in each['lines'] if fitting and line[0] >= fitting[0][0]]) for each in wanted],
+                'services': sorted({each['service'] for each in (*logs.values(), *present.values())}), 'unread': unread,
+                'whole_since_ns': fitting[0][0] if 0 < len(fitting) < len(merged) else 0}
+
+
+def _merged(answers, workloads):
+    """The LogLines of {host: its answer}, by time. A move copies the log of a container, so a line counts where it is seen first."""
+    found, origins = [], {}
+    for host, answer in answers.items():
+        for log in answer['logs']:
+            found.extend(LogLine(at, host, workloads[host], log['name'], text) for at, text in log['lines']
+                         if origins.setdefault((log['name'], at, text), log['id']) == log['id'])
+    return sorted(found, key=lambda line: line.time_ns)

@@ -17,11 +17,13 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...lib.workers import Lock
 from ...model import RUNNING
+from ...rpc.history import by_copy
 from ...rpc.operation_record import OPEN
 from ...rpc.registry import Registry, method, query
 from ...settings import Settings
 from .commands import STRANDED, commands_for
 from .load_charts import LoadCharts, recent_hosts
+from .overview import totals
 from .problems import AskedOnce, examine
 from .server import is_loopback
 
@@ -45,6 +47,10 @@ def html_with(data):
     page = _asset('page.html').replace('@STYLE@', _asset('page.css')).replace('@SCRIPT@', ''.join(map(_asset, _SCRIPTS)))
     # In a script element, "<" could end the element.
     return page.replace('@DATA@', data.replace('<', '\\u003c'))
+
+
+def _dumped(data):
+    return json.dumps(data, default=lambda row: row.to_dict())
 
 
 def _commands(status, hosts=(), workloads=(), stranded=()):
@@ -98,7 +104,7 @@ class Page:
         with self._lock:
             began = self._clock.monotonic()
             if began >= self._due:
-                self._text = json.dumps(self._data(), default=lambda row: row.to_dict())
+                self._text = _dumped(self._data())
                 ended = self._clock.monotonic()
                 self._due = max(began + _REUSED_S, ended + _TIMES * (ended - began))
             return self._text
@@ -108,14 +114,17 @@ class Page:
         self.json()
         return json.dumps({'name': name, 'hosts': self._charts.of(name, self._recent_hosts.get(name, {}))})
 
-    def _data(self):
+    def _data(self, is_live=True):
         api = AskedOnce(self._api)
         found = {'at': self._clock.wall(), 'status': examine(api)}
         if found['status']['failures']:
             return dict(found, commands=_commands(found['status']))
         found.update({name: api.call(wanted) for name, wanted in _QUERIES.items()})
         found['workloads'] = api.call('workload.info', prefetched=False)
-        found['history'] = api.call('history.info', recent=True)['applications']
+        history = api.call('history.info', recent=is_live)
+        found['history'] = [dict(each, points=by_copy(each['points'])) for each in history['applications']]
+        found['is_history_whole'] = not (history['pending'] or history['silent'])
+        found['totals'] = totals(found['hosts']['hosts'], found['workloads']['workloads'], found['copies']['copies'])
         found['moves'] = api.call('move.info', hours=_HOURS)
         found['moves']['moves'] = found['moves']['moves'][:_MOVES]
         found['decisions']['decisions'] = [dict(each, candidates=[]) for each in found['decisions']['decisions'][:_DECISIONS]]
@@ -127,10 +136,14 @@ class Page:
         self._recent_hosts = recent_hosts(found)
         return found
 
-    @query('page.html')
     def html(self):
-        """The page with the present data. It can be saved as a file."""
+        """The live page with the present data."""
         return html_with(self.json())
+
+    @query('page.html')
+    def saved(self):
+        """The page as a file. It waits for the history, which the live page gets later."""
+        return html_with(_dumped(self._data(is_live=False)))
 
     @method('page.url')
     def url(self):

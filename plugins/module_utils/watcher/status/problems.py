@@ -15,7 +15,7 @@ from ...lib.problems import kinds
 from ...lib.problems.problem import Problem
 from ...names import application_of
 from . import causes, host_problems, losses
-from .workload_states import TROUBLED
+from .overview import Overview, overview
 
 
 class AskedOnce:
@@ -32,7 +32,7 @@ class AskedOnce:
 
 
 def examine(api, accept=()):
-    """The answer of watcher.status with more keys: ``headline``, what is down and what is done about it; ``problem_details`` and ``under_way``, Problems
+    """The answer of watcher.status with more keys: those of overview.Overview; ``problem_details`` and ``under_way``, Problems
     as dictionaries; ``problems``, the texts of the first; ``risks``, those of them that only the loss of another host would cause; ``summary`` and
     ``remedy`` about that loss; ``tolerance`` as in fleet.info; ``drill``, the ``outcome`` and the ``summary`` of the last one; ``dependencies`` and
     ``costs`` as in failover.plan.
@@ -42,7 +42,7 @@ def examine(api, accept=()):
     watcher = api.call('watcher.status')
     found = dict(watcher, summary='', remedy='', tolerance=None, drill={'outcome': '', 'summary': ''}, dependencies={}, costs=[])
     if watcher['failures']:
-        found.update(_lists(while_unknown(watcher, watcher['failures'].values())), headline=_unknown(watcher))
+        found.update(_lists(while_unknown(watcher, watcher['failures'].values())), **Overview(_unknown(watcher))._asdict())
         return dict(found, problems=['%s: %s' % item for item in sorted(watcher['failures'].items())] + [
             str(each) for each in _own(watcher) if each.kind != kinds.TASK_FAILING and not each.is_under_way])
     hosts, workloads, fleet = api.call('host.info'), api.call('workload.info', prefetched=False), api.call('fleet.info')
@@ -54,7 +54,8 @@ def examine(api, accept=()):
     unprotected = {each.application for each in causes.with_causes(problems) if each.kind in causes.AGAINST_COPIES}
     problems = causes.with_causes(problems + losses.problems(tolerance, plan, unprotected))
     drill = {key: value for key, value in api.call('drill.info').items() if key in found['drill']}
-    return dict(found, **_lists(problems), headline=_headline(hosts, workloads, fleet, problems, drill), drill=drill,
+    view = overview(hosts['hosts'], workloads['workloads'], fleet['failover']['pending'], problems, drill['outcome'] == 'failed')
+    return dict(found, **_lists(problems), **view._asdict(), drill=drill,
                 costs=[cost for each in plan['hosts'] for cost in each['costs']],
                 summary=losses.summary(tolerance, plan), remedy=losses.remedy(problems), tolerance=tolerance, dependencies=plan['dependencies'])
 
@@ -125,49 +126,3 @@ def _failover_problems(fleet):
     elif not failover['armed']:
         found.append(Problem(kinds.FAILOVER_DISABLED, 'failover is disabled: %s' % failover['reason']))
     return found
-
-
-def _wanted_on(owners, workloads):
-    """Names of the workloads that should run on these hosts."""
-    return [each['name'] for each in workloads['workloads'] if each['owner'] in owners and each['desired_state'] == 'running']
-
-
-def _waiting_for_maintenance(hosts, workloads):
-    """Texts about applications that may be down with a host in maintenance."""
-    for host in (each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'in maintenance' and each['heartbeat']['silent']):
-        names = _wanted_on([host], workloads)
-        if names:
-            yield '%s is in maintenance and does not report. No failover until that ends: %s. If it is off and will not return, run "ringfleet back %s".' % (
-                host, texts.listed(names), host)
-
-
-def _headline(hosts, workloads, fleet, problems, drill):
-    """What a person wants to know first: what is down, and what is done about it."""
-    down = [each['host'] for each in hosts['hosts'] if each['liveness']['status'] == 'down' and each['state'] != 'left']
-    pending = fleet['failover']['pending']
-    starting, waiting = ([each for each in pending if each['under_way'] == under_way] for under_way in (True, False))
-    found = ['%s %s down.' % (texts.listed(down), 'is' if len(down) == 1 else 'are')] if down else []
-    if starting:
-        found.append('Now starting on other hosts: %s.' % texts.listed([each['name'] for each in starting]))
-    if waiting:
-        found.append('Still down: %s (%s).' % (texts.listed([each['name'] for each in waiting]), waiting[0]['reason']))
-    if down and not pending:
-        left = _wanted_on(down, workloads)
-        troubled = [each['name'] for each in workloads['workloads'] if each['state'] in TROUBLED]
-        found.append('Soon starting on other hosts: %s.' % texts.listed(left) if left else 'Other hosts run its applications. These have a problem: %s.'
-                     % texts.listed(troubled) if troubled else 'All applications run on the other hosts.')
-    found.extend(_waiting_for_maintenance(hosts, workloads))
-    leaving = [each['host'] for each in hosts['hosts'] if each['state'] == 'leaving' and each['host'] not in down]
-    if leaving:
-        found.append('%s %s being drained.' % (texts.listed(leaving), 'is' if len(leaving) == 1 else 'are'))
-    if found:
-        return ' '.join(found)
-    count = sum(not each.cause and not each.is_under_way for each in problems)
-    if count:
-        return '%d problem%s.' % (count, '' if count == 1 else 's')
-    if drill['outcome'] == 'failed':
-        return 'All applications run, but the last drill has failed.'
-    if problems:
-        return 'No problems, but work is under way.'
-    count = len({application_of(each['name']) for each in workloads['workloads'] if each['owner']})
-    return 'All is well: %d application%s on %d hosts.' % (count, '' if count == 1 else 's', sum(each['state'] != 'left' for each in hosts['hosts']))

@@ -44,7 +44,7 @@ def test_docker_does_not_answer():
     stop_docker(fleet['h1'])
     fleet.run(200)
     answer = fleet['h2'].call('fleet.status')
-    assert answer['headline'] == '1 problem.'
+    assert answer['headline'] == '1 problem: docker-silent (h1).'
     assert 'host h1: Docker has not answered for' in answer['problems'][0]
     assert 'these applications may be down: web' in answer['problems'][0]
     assert 'these applications start on other hosts in about 2 min: web' in answer['problems'][1]
@@ -130,7 +130,7 @@ def test_the_loss_of_another_host_does_not_hide_it():
     fleet.run(70)
     fleet['h3'].alive = False
     fleet.run(30)
-    assert fleet['h2'].call('fleet.status')['headline'] == 'h3 is down. Other hosts run its applications. These have a problem: web.'
+    assert fleet['h2'].call('fleet.status')['headline'] == 'h3 is down. Not up: web (unhealthy).'
 
 
 def test_a_host_that_boots_without_the_ring_does_not_claim_that_its_applications_run():

@@ -13,6 +13,7 @@ from page.browser import PHONE, SCREEN, started
 from page.site import served
 from simulator.fake_images import image_of
 from simulator.fixtures import history
+from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.everything import INJECTION, fleet_with_everything
 from simulator.fixtures.exclusive import cut_off
 from simulator.fixtures.replicas import fleet_with_replicas
@@ -146,6 +147,27 @@ def test_a_page_whose_proxy_has_lost_the_host_does_not_say_that_all_is_well(brow
         assert browser.texts("header.good") == []
 
 
+def test_a_server_that_hangs_is_not_live(browser, fleet):
+    with served(fleet["h2"]) as site:
+        browser.open(site.url)
+        with site.lock:
+            browser.wait("$('#silence')?.innerText.includes('still waiting')")
+            assert browser.texts("header.good") == []
+        browser.wait("$('header.good')")
+
+
+def test_enter_opens_the_only_match_and_a_released_application_may_still_run(browser, fleet):
+    with served(fleet["h2"]) as site:
+        browser.open(site.url)
+        browser.press("/", *"cons", "Enter")
+        browser.wait("$('h1').innerText === 'constructor'")
+        browser.wait("$('[data-key=points]').innerText.includes('restore point') && !$('[data-key=points]').innerText.includes('not all hosts')")
+        with site.lock:
+            ringfleet(fleet["h3"], "release", "constructor")
+            fleet.run(5)
+        browser.wait("$('header').innerText.includes('it was released on h3, and may still run there')")
+
+
 def test_an_application_with_too_few_replicas_is_not_green(browser):
     fleet = fleet_with_replicas()
     for wanted, tone in ((3, "good"), (5, "warn")):
@@ -190,7 +212,7 @@ def test_the_view_of_an_application_has_its_cost_points_operations_and_jobs(brow
         assert browser.texts(".host:has(footer a.copy) h3") == ["h2 10.0.0.2", "h3 10.0.0.3"]
         browser.open(site.url + "#/app/shop", PHONE)
         browser.wait("$('.curve') && $('.timeline .point') && $('.timeline .deployment')")
-        assert browser.texts("header") == ["shop Running on h1: its health check passes"]
+        assert browser.texts("header") == ["shop It runs on h1."]
         assert fleet["h3"].call("fleet.status")["costs"][0]["text"] in browser.texts("[data-key=state]")[0]
         assert point["id"] in browser.texts("[data-label=Id]")
         assert "Backup of shop" in browser.texts("[data-label=Operation]")

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cluster.config import Pause, Waits
 from ansible_collections.ringfleet.core.plugins.module_utils.model import HostRow, LoadReport
 
-COPIES_WAIT = 'its host has newer data than the copies, and may return within %d s'
+COPIES_WAIT = 'its host has newer data than the copies. Unless the host returns, a copy starts by itself within %d s'
 
 
 @pytest.fixture(autouse=True)
@@ -137,7 +137,7 @@ def test_a_copy_of_the_data_is_used_after_two_minutes(core):
 @pytest.mark.usefixtures('db')
 def test_after_a_power_failure_of_all_hosts_a_copy_waits_for_ten_minutes(core):
     core.clock.boot()
-    remedy = ', because it may be booting after an outage. If it is not, run "ringfleet use-copy db"'
+    remedy = '. The host may be booting after an outage. If it is not, run "ringfleet use-copy db"'
     assert pending_after(core, 100) == {'db': COPIES_WAIT % 500 + remedy}
 
 

@@ -2,8 +2,6 @@
 
 const MINUTE_MS = 60000, HOUR_MS = 3600000;
 const LINE_TONES = ['busy', 'copy', 'good', 'warn', 'idle'];
-const OCCASIONS = {hourly: 'automatic', manual: 'asked for', deployment: 'before a deployment', 'other-data': 'before its data was replaced',
-  restore: 'before a restore', version: 'deployed', removal: 'removed', 'last-copy': 'last copy'};
 
 function stateCard(workloads) {
   const first = workloads[0], containers = first.replicas ? [] : first.report?.containers || [];
@@ -13,7 +11,8 @@ function stateCard(workloads) {
     ? table(containers, {Container: each => strong(each.name), State: each => pill(tone(each), state(each)), Load: usage, Restarts: each => each.restarts || ''})
     : table(workloads, {Host: each => strong(each.owner), State: each => pill(each.tone, each.state), Load: each => usage(each.report), Restarts: each => each.report?.restarts || ''}),
   faint(`Runs ${[...new Set(workloads.map(each => each.image))].join(' and ')}.`, first.ports.length > 0 && ` Publishes ${first.ports.join(', ')}.`),
-  [...new Set(workloads.flatMap(each => each.notes))].map(note => faint(capitalised(note))));
+  [...new Set(workloads.flatMap(each => each.notes))].map(note => faint(capitalised(note))),
+  Object.entries(first.refused).map(([host, reasons]) => faint(`It could not start on ${host}: ${reasons.join('; ')}.`)));
 }
 
 function costCard(workloads) {
@@ -23,7 +22,7 @@ function costCard(workloads) {
     `Copy on ${each.host} \u00b7 ${each.usable ? freshness(each) : each.reason}`)));
   return card(make('h2', {}, 'What a failure would cost'), cost ? [
     figures([['Lost writes', lost(cost.lost_s)], cost.files_lost_s !== cost.lost_s && ['Lost writes to files', lost(cost.files_lost_s)],
-      ['Downtime', cost.downtime_s === null ? 'open-ended' : cost.downtime_s ? `about ${age(cost.downtime_s)}` : 'none']]),
+      ['Downtime', cost.downtime_s === null ? 'open-ended' : cost.downtime_s ? `about ${cost.downtime_s} s` : 'none']]),
     faint(`Losing ${cost.host} now would cost ${cost.text}.`)] : faint('There is no estimate in its present state.'), copies);
 }
 
@@ -60,13 +59,11 @@ function charts(load, now) {
 }
 
 const versionTone = point => point.why === 'removal' || point.is_other_branch ? 'idle' : ['', 'healthy'].includes(point.health) ? 'busy' : 'warn';
-const occasion = point => [OCCASIONS[point.why] || point.why, point.author && `by ${point.author}`, point.commit && `commit ${point.commit}`,
-  point.health, point.is_other_branch && 'another branch'].filter(Boolean).join(', ');
 
 // From the oldest point to now. The scale is logarithmic, because most points are young.
 function timeline(points, now) {
   const distance = at => Math.log1p(Math.max(0, now - at) / HOUR_MS), whole = Math.max(0.01, ...points.map(each => distance(each.taken_at)));
-  const left = at => 100 - 100 * distance(at) / whole, title = each => `${each.id}, ${utc(each.taken_at)}, ${each.version_label}, ${occasion(each)}`;
+  const left = at => 100 - 100 * distance(at) / whole, title = each => `${each.id}, ${utc(each.taken_at)}, ${each.version_label}, ${each.why_text}`;
   const versions = points.filter(each => !each.has_data && !each.is_other_branch);
   return make('div', {class: 'timeline', role: 'img', 'aria-label': 'The versions and restore points of the table below, on a time line'},
     versions.map((each, number) => make('span', {class: `deployment ${versionTone(each)}`, title: title(each),
@@ -76,19 +73,20 @@ function timeline(points, now) {
       share === 100 ? 'now' : `${age(Math.expm1(whole * (1 - share / 100)) * HOUR_MS / 1000)} ago`)));
 }
 
-function historyCard(past, now) {
-  if (!past) return card(faint('No versions or restore points are known yet. After you open this page, the hosts need some seconds to list them.'));
+function historyCard(past, now, isWhole) {
+  if (!past) return card(faint(isWhole ? 'It has no versions or restore points.' : 'None are known, but not all hosts have listed theirs yet.'));
   const columns = {When: each => when(each.taken_at, now), What: each => each.has_data ? pill('copy', 'restore point') : pill(versionTone(each), 'version'),
-    Images: each => each.version_label, Why: occasion, Size: each => each.has_data && size(each.size), On: each => each.places.join(', '), Id: each => make('code', {}, each.id)};
-  return card(timeline(past.points, now), firstOf('older points', past.points, 5, some => table(some, columns)),
-    past.trial && faint('Last trial of a restore: ', outcome(past.trial.outcome), ' ', past.trial.reason));
+    Images: each => each.version_label, Why: each => each.why_text, Size: each => each.has_data && dataSize(each.size), On: each => each.places.join(', '), Id: each => make('code', {}, each.id)};
+  return card(timeline(past.points, now), longTable('older points', past.points, 5, columns),
+    past.exact.map(each => faint(`--exact restores any second from ${utc(each.first_at)} to ${utc(each.last_at)}.`)),
+    past.trial && faint('Last trial of a restore, ', when(past.trial.at, now), ': ', outcome(past.trial.outcome), ' ', past.trial.reason));
 }
 
-function applicationHeading(name, workloads) {
-  if (!workloads.length) return heading('idle', name, 'No host runs it.');
+// `row`: that of an application that no host owns.
+function applicationHeading(name, workloads, row) {
+  if (!workloads.length) return heading('idle', name, row ? sentence(row) : 'The fleet does not manage it, and cannot tell whether it runs.');
   const worst = [...workloads].sort(byUrgency)[0];
-  const text = worst.replicas ? worst.replicas.message : [`${capitalised(worst.state)} on ${worst.owner}`, worst.reason].filter(Boolean).join(': ');
-  return heading(worst.tone, name, worst.state === 'moving' ? `Moving to ${worst.move_to || 'another host'}` : worst.state === 'failing over' ? worst.reason : text);
+  return heading(worst.tone, name, worst.replicas ? worst.replicas.message : sentence(worst));
 }
 
 function applicationView(model, name, load) {
@@ -98,13 +96,14 @@ function applicationView(model, name, load) {
   const its = all.filter(each => isOwn(each.application) || each.code.startsWith('job-') && jobs.some(job => job.name === each.subject)
     || !each.application && each.severity === 'critical' && workloads.some(workload => workload.owner === each.host));
   const problems = all.filter(each => its.includes(each) || its.some(other => other.cause === each.key));
-  if (!workloads.length && !past && !problems.length && !operations.length) {
+  const row = data.workloads.workloads.find(each => each.name === name);
+  if (!workloads.length && !row && !past && !problems.length && !operations.length) {
     return heading('idle', name, ['The fleet has no application of this name. ', make('a', {href: '#/applications'}, 'See all applications')]);
   }
-  return [applicationHeading(name, workloads), problems.length > 0 && problemSection(problemCards(data, problems, [])),
+  return [applicationHeading(name, workloads, row), problems.length > 0 && problemSection(problemCards(data, problems, [])),
     underWay(data, operations, data.status.under_way.filter(each => isOwn(each.application))),
     workloads.length > 0 && make('section', {class: 'grid', 'data-key': 'state'}, stateCard(workloads), costCard(workloads)),
-    section('load', 'Load in the last hour', charts(load, data.at)), section('points', 'Versions and restore points', historyCard(past, data.at)),
+    section('load', 'Load in the last hour', charts(load, data.at)), section('points', 'Versions and restore points', historyCard(past, data.at, data.is_history_whole)),
     section('operations', 'Operations', card(operationTable(operations, data.at))),
     section('jobs', 'Jobs', card(jobTable(jobs, data.at, ['No job has used its containers lately. ', make('a', {href: '#jobs'}, 'See all jobs')])))];
 }

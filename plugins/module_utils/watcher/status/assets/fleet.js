@@ -5,11 +5,11 @@ const MOST_HOSTS = 8, MOST_LINES = 10;
 const NO_APPLICATIONS = 'No applications yet. Add the label ringfleet.managed=true to a container or Compose project.';
 
 const matches = (...texts) => texts.join(' ').toLowerCase().includes(choices.filter.trim().toLowerCase());
-const isWanted = each => matches(each.name, each.owner, each.image, each.state, ...each.notes);
+const isWanted = each => matches(each.name, each.owner, each.image, each.state, ...each.notes, ...(each.report?.containers || []).map(container => container.name));
 
 function filtered(title, ...content) {
   return make('section', {'data-key': title}, spread(make('h2', {}, title),
-    make('input', {type: 'search', id: 'filter', placeholder: 'Filter (press /)', 'aria-label': 'Filter by application, host, image or state', value: choices.filter})), content);
+    make('input', {type: 'search', id: 'filter', placeholder: 'Filter (press /)', 'aria-label': 'Filter by application, container, host, image or state', value: choices.filter})), content);
 }
 
 function badge(each) {
@@ -62,26 +62,23 @@ function hostCard(host, isDense) {
 
 function hostCards(model) {
   const narrowed = host => ({...host, workloads: host.workloads.filter(isWanted), arriving: host.arriving.filter(isWanted), copies: host.copies.filter(each => matches(each.name))});
-  const isNamed = host => matches(host.name, host.address, host.state), isTroubled = host => needsAttention(host) || host.workloads.some(each => each.tone === 'bad');
+  const isNamed = host => matches(host.name, host.address, host.state);
+  const rank = host => host.tone === 'bad' ? 0 : needsAttention(host) || host.workloads.some(each => each.tone === 'bad') ? 1 : 2;
   const hosts = model.hosts.map(host => isNamed(host) ? host : narrowed(host))
     .filter(host => isNamed(host) || host.workloads.length || host.arriving.length || host.copies.length);
   const isDense = hosts.length > MOST_HOSTS;
-  if (isDense) hosts.sort((one, other) => isTroubled(other) - isTroubled(one));
+  if (isDense) hosts.sort((one, other) => rank(one) - rank(other));
   return filtered('Hosts', !model.workloads.length && faint(NO_APPLICATIONS),
     hosts.length ? make('div', {class: isDense ? 'grid dense' : 'grid'}, hosts.map(each => hostCard(each, isDense))) : faint('Nothing matches the filter.'));
 }
 
-function totals(model) {
-  const applications = some => new Set(some.map(each => each.application)).size;
-  const wanted = model.workloads.filter(each => each.tone !== 'idle'), withData = model.workloads.filter(each => each.copies.length || each.cost?.lost_s === null);
-  return figures([['Hosts up', `${model.hosts.filter(each => each.isAlive).length} of ${model.hosts.length}`],
-    ['Applications up', `${applications(wanted.filter(each => ['running', 'moving'].includes(each.state)))} of ${applications(wanted)}`],
-    withData.length && ['Data copied', `${withData.filter(each => each.copies.some(copy => copy.usable)).length} of ${withData.length}`]]);
+function totals({hosts, applications, copied}) {
+  return figures([['Hosts up', hosts.join(' of ')], ['Applications up', applications.join(' of ')], copied[1] > 0 && ['Data copied', copied.join(' of ')]]);
 }
 
 function fleetHeading(model) {
   const status = model.data.status;
-  return heading(model.tone, status.headline, `${status.summary} ${status.drill.summary}`, model.isKnown && totals(model));
+  return heading(model.tone, status.headline, `${status.summary} ${status.drill.summary}`, model.isKnown && totals(model.data.totals));
 }
 
 function fleetProblems(data) {
@@ -95,14 +92,14 @@ function fleetProblems(data) {
 function records(model) {
   const data = model.data, ago = at => when(at, data.at), Application = each => link(each.name), Host = each => each.host;
   const listed = (title, items, columns) => sheet(title, items, some => table(some, columns));
-  return [sheet('Operations', model.operations, all => firstOf('older operations', all, 50, some => operationTable(some, data.at))),
+  return [sheet('Operations', model.operations, all => operationTable(all, data.at)),
     sheet('Jobs', model.jobs, some => jobTable(some, data.at)),
     listed('Moves', data.moves.moves, {Application, 'From, to': each => `${each.source} to ${each.target || 'the best host'}`, Result: each => outcome(each.outcome),
       Began: each => ago(each.steps[0]?.at), Notes: each => [each.waits_for, each.source_note, each.target_note].filter(Boolean).join('; ')}),
     listed('History', data.history, {Application, Since: each => ago(each.points.at(-1)?.taken_at),
       'Newest point': each => ago(each.points.find(point => point.has_data)?.taken_at), 'Last trial': each => each.trial && outcome(each.trial.outcome)}),
     listed('Ports', data.ports.ports, {Port: each => each.port, Application, Host, Connections: each => each.connections, 'Not answered here': each => each.problem}),
-    listed('Copies of data', model.copies, {Application, Host, Age: freshness, Size: each => size(each.size), Usable: each => each.usable ? 'yes' : `no: ${each.reason}`}),
+    listed('Copies of data', model.copies, {Application, Host, Age: freshness, Size: each => dataSize(each.size), Usable: each => each.usable ? 'yes' : `no: ${each.reason}`}),
     listed('Events', [...data.events.events].reverse(), {Time: each => ago(each.sent_at), Host, Event: each => each.kind, Application, Detail: each => each.detail}),
     listed('Decisions', data.decisions.decisions, {Time: each => ago(each.decided_at), Application: each => link(each.name) || each.host,
       Result: each => each.choice ? `to ${each.choice}` : 'stayed', Reason: each => each.reason})];
@@ -114,8 +111,8 @@ function fleetView(model) {
 }
 
 function listView(model) {
-  const columns = {Application: each => link(each.name), Host: each => each.owner, State: each => pill(each.tone, each.state), Load: each => usage(each.report),
-    'A failure would cost': each => each.cost?.text, Notes: each => [each.tone !== 'good' && each.reason, ...each.notes].filter(Boolean).join('; ')};
-  return [fleetHeading(model), filtered('Applications', card(firstOf('more applications', model.workloads.filter(isWanted).sort(byUrgency), 100,
-    some => table(some, columns, model.workloads.length ? 'Nothing matches the filter.' : NO_APPLICATIONS))))];
+  const columns = {Application: each => link(each.name, `listed ${each.name}`), Host: each => each.owner, State: each => pill(each.tone, each.state), Load: each => usage(each.report),
+    'A failure would cost': each => each.cost?.text, Notes: each => [each.tone !== 'good' && sentence(each), ...each.notes].filter(Boolean).join('; ')};
+  return [fleetHeading(model), filtered('Applications', card(longTable('more applications', model.workloads.filter(isWanted).sort(byUrgency), 100, columns,
+    model.workloads.length ? 'Nothing matches the filter.' : NO_APPLICATIONS)))];
 }

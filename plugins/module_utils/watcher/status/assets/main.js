@@ -3,7 +3,7 @@
 const REFRESH_MS = 2000, HIDDEN_MS = 30000, PATIENCE_MS = 20000, SILENT_MS = 5000;
 const UNKNOWN = 'The present state is unknown.';
 let model = modelOf(JSON.parse(document.getElementById('data').textContent));
-let isLive = location.protocol.startsWith('http'), answeredAt = Date.now(), hasAnswered = false, failure = null, lastLoad = {}, toastTimer;
+let isLive = location.protocol.startsWith('http'), answeredAt = Date.now(), hasAnswered = false, failure = null, askedAt = 0, lastLoad = {}, toastTimer;
 
 function fragment() {
   try {
@@ -22,8 +22,8 @@ function navigation(isSilent) {
 }
 
 function silence() {
-  return make('p', {id: 'silence', role: 'alert'}, failure.status === 403 ? 'The token is no longer valid. "ringfleet page" prints the new address.'
-    : `No answer from ${model.data.status.host} (${failure.message}). This is its last answer. Try the same page on another host.`);
+  return make('p', {id: 'silence', role: 'alert'}, failure?.status === 403 ? 'The token is no longer valid. "ringfleet page" prints the new address.'
+    : `No answer from ${model.data.status.host} (${failure?.message || 'still waiting'}). This is its last answer. Try the same page on another host.`);
 }
 
 function view(name) {
@@ -33,7 +33,8 @@ function view(name) {
 }
 
 function render() {
-  const name = openApplication(), focused = document.activeElement, isSilent = isLive && failure !== null && Date.now() - answeredAt > SILENT_MS;
+  const name = openApplication(), focused = document.activeElement, now = Date.now();
+  const isSilent = isLive && (failure !== null && now - answeredAt > SILENT_MS || askedAt > 0 && now - askedAt >= SILENT_MS);
   document.title = `${isSilent || ['bad', 'warn'].includes(model.tone) ? '! ' : ''}ringfleet: ${name || (isSilent ? UNKNOWN : model.data.status.headline)}`;
   patch(document.querySelector('nav div'), make('div', {}, navigation(isSilent)));
   const wanted = make('main', {}, isSilent && silence(), view(name));
@@ -60,12 +61,17 @@ async function refreshLoad() {
 }
 
 async function refresh() {
+  // A server that hangs gives no error.
+  const late = setTimeout(render, SILENT_MS + 50);
+  askedAt = Date.now();
   try {
     model = modelOf(await ask('fleet.json'));
     [answeredAt, hasAnswered, failure] = [Date.now(), true, null];
   } catch (error) {
     failure = error;
   }
+  askedAt = 0;
+  clearTimeout(late);
   // A saved page on a web server has no data beside it. But a proxy that has lost the host may answer 404 too.
   isLive = hasAnswered || failure?.status !== 404;
   render();
@@ -123,6 +129,13 @@ addEventListener('input', event => {
 });
 addEventListener('keydown', event => {
   const filter = document.getElementById('filter');
+  if (event.key === 'Enter' && event.target === filter) {
+    const found = model.workloads.filter(isWanted);
+    if (new Set(found.map(each => each.application)).size === 1) {
+      history.replaceState({top: scrollY, focus: filter.id}, '');
+      location.hash = addressOf(found[0].name);
+    }
+  }
   if (event.key !== '/' || event.ctrlKey || event.metaKey || !filter || event.target === filter) return;
   event.preventDefault();
   filter.focus();

@@ -9,30 +9,17 @@ const applicationOf = name => name.split('@')[0];
 const own = (object, key) => object && Object.hasOwn(object, key) ? object[key] : undefined;
 const needsAttention = each => !['good', 'idle'].includes(each.tone);
 
-// [state, tone, reason]
-function stateOf(row, report, waiting) {
-  if (waiting) return waiting.under_way ? ['failing over', 'busy', `${row.owner} has failed, and ${row.move_to || 'another host'} takes over`] : ['down', 'bad', waiting.reason];
-  if (row.missing) return ['missing', 'bad', `Docker on ${row.owner} does not have its containers`];
-  if (row.desired_state === 'stopped') return ['stopped', 'idle', 'stopped by its user'];
-  if (row.not_reporting) return ['unknown', 'warn', `host ${row.owner}: ${row.not_reporting}`];
-  if (row.move) return ['moving', 'busy', `on its way to ${row.move_to || 'another host'}`];
-  const state = row.state && row.state !== 'running' ? row.state : report?.status || 'new';
-  const tone = {running: 'good', finished: 'idle', starting: 'busy', new: 'busy', unknown: 'warn'}[state] || 'bad';
-  const health = {healthy: 'its health check passes', unhealthy: 'its health check fails'}[report?.health];
-  return [state, tone, report?.reasons.join('; ') || (state === 'exited' && report ? `exit code ${report.exit_code}` : ['running', 'unhealthy'].includes(state) && health || '')];
-}
-
 function workloadsOf(data, copies) {
   const named = items => grouped(items, each => each.name);
-  const reports = named(data.load.hosts.flatMap(host => host.workloads)), waits = named(data.fleet.failover.pending), costs = named(data.status.costs);
+  const reports = named(data.load.hosts.flatMap(host => host.workloads)), costs = named(data.status.costs);
   const copiesOf = named(copies), problems = grouped(data.status.problem_details.filter(each => each.severity !== 'risk'), each => each.application);
   return data.workloads.workloads.filter(row => row.owner || row.move || row.missing).map(row => {
     const report = row.not_reporting ? undefined : reports(row.name).find(each => each.host === row.owner);
-    const [state, tone, reason] = stateOf(row, report, waits(row.name)[0]), application = applicationOf(row.name), problem = problems(row.name)[0] || problems(application)[0];
+    const application = applicationOf(row.name), problem = problems(row.name)[0] || problems(application)[0];
     const replicas = own(data.workloads.replicas, application);
-    const notes = [row.locked_by && `locked by ${row.locked_by} (${row.locked_for})`, row.pinned.length && `cannot move: ${row.pinned.join('; ')}`,
+    const notes = [row.locked_by && `locked by ${row.locked_by} (${row.locked_for}) until ${utc(row.locked_until)}`, row.pinned.length && `cannot move: ${row.pinned.join('; ')}`,
       own(data.workloads.problems, row.name), replicas?.message].filter(Boolean);
-    return {...row, application, report, state, reason, notes, replicas, tone: tone === 'good' && problem ? 'warn' : tone, cost: costs(row.name)[0], copies: copiesOf(row.name)};
+    return {...row, application, report, state: row.shown_state, notes, replicas, tone: row.tone === 'good' && problem ? 'warn' : row.tone, cost: costs(row.name)[0], copies: copiesOf(row.name)};
   }).sort((one, other) => byName(one.name, other.name));
 }
 
@@ -51,18 +38,16 @@ function hostOf(row, now) {
 // Without the ring, the data has only the status, and `isKnown` is false.
 function modelOf(data) {
   const status = data.status;
-  if (!data.hosts) return {data, isKnown: false, tone: 'bad', operations: []};
+  if (!data.hosts) return {data, isKnown: false, tone: status.tone, operations: []};
   const hosts = data.hosts.hosts.filter(each => each.state !== 'left').map(each => hostOf(each, data.at)).sort((one, other) => byName(one.name, other.name));
-  const lags = new Map(hosts.flatMap(host => Object.entries(host.load?.log_lag_ms || {}))), down = hosts.filter(each => each.state === 'down').map(each => each.name);
-  const copies = data.copies.copies.map(each => ({...each, lag_ms: own(lags.get(each.name), each.host),
-    ...down.includes(each.host) && {usable: false, reason: 'its host is down'}}));
+  const lags = new Map(hosts.flatMap(host => Object.entries(host.load?.log_lag_ms || {})));
+  const copies = data.copies.copies.map(each => ({...each, lag_ms: own(lags.get(each.name), each.host)}));
   const workloads = workloadsOf(data, copies), moves = grouped(data.moves.moves, each => each.id);
   const on = grouped(workloads, each => each.owner), copiesOn = grouped(copies, each => each.host);
   const arriving = grouped(workloads.filter(each => each.move && each.move_to !== each.owner), each => each.move_to);
   const troubles = grouped(status.problem_details.filter(each => !each.application && !each.cause && each.severity !== 'risk'), each => each.host);
   for (const host of hosts) if (host.tone === 'good' && troubles(host.name).length) Object.assign(host, {tone: 'warn', state: 'has a problem'});
-  const isUrgent = down.length || status.problem_details.some(each => each.severity === 'critical');
   return {data, isKnown: true, workloads, copies, operations: data.operations.map(each => ({...each, move: moves(each.id)[0]})), jobs: data.jobs.jobs,
-    tone: isUrgent ? 'bad' : status.problems.length || status.drill.outcome === 'failed' ? 'warn' : status.under_way.length ? 'busy' : 'good',
+    tone: status.tone,
     hosts: hosts.map(each => ({...each, workloads: on(each.name), arriving: arriving(each.name), copies: copiesOn(each.name)}))};
 }

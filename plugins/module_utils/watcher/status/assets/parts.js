@@ -11,6 +11,11 @@ function size(bytes) {
   if (bytes >= 2 ** 30) return `${+(bytes / 2 ** 30).toFixed(1)} GiB`;
   return bytes >= 2 ** 20 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
 }
+// As "ringfleet history" counts data.
+function dataSize(bytes) {
+  const unit = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3)), number = bytes / 1000 ** unit;
+  return `${number.toFixed(unit && number < 100 ? 1 : 0)} ${['bytes', 'KB', 'MB', 'GB', 'TB'][unit]}`;
+}
 const count = (number, word) => `${number} ${word}${number === 1 ? '' : 's'}`;
 const cores = used => count(+used.toFixed(2), 'core');
 const capitalised = text => text.charAt(0).toUpperCase() + text.slice(1);
@@ -25,7 +30,8 @@ const dot = tone => make('i', {class: `dot ${tone}`});
 const pill = (tone, text) => make('span', {class: `pill ${tone}`}, text);
 const section = (key, title, ...content) => make('section', {'data-key': key}, make('h2', {}, title), content);
 const addressOf = name => `#/app/${encodeURIComponent(applicationOf(name))}`;
-const link = name => name && make('a', {href: addressOf(name), 'data-key': name}, strong(name));
+const sentence = workload => `It ${workload.text}`;
+const link = (name, id) => name && make('a', {id, href: addressOf(name), 'data-key': name}, strong(name));
 const meter = (tone, share) => make('div', {class: `meter ${tone}`}, make('i', {style: `width: ${Math.min(100, 100 * share).toFixed()}%`}));
 const figures = pairs => make('dl', {class: 'figures'}, pairs.filter(Boolean).map(([name, value]) => make('div', {}, make('dt', {}, name), make('dd', {}, value))));
 const outcome = word => pill({done: 'good', succeeded: 'good', passed: 'good', open: 'busy', committed: 'busy', running: 'busy', failed: 'bad', unhealthy: 'bad',
@@ -57,9 +63,13 @@ const sheet = (title, items, content) => fold(title.toLowerCase(), `${title} (${
 const firstOf = (id, items, most, content) => [content(items.slice(0, most)),
   items.length > most && fold(id, `${items.length - most} more`, () => content(items.slice(most)))];
 
+// More rows continue the same table.
+const longTable = (id, items, most, columns, otherwise) => [table(choices.opened.has(id) ? items : items.slice(0, most), columns, otherwise),
+  items.length > most && fold(id, `${items.length - most} ${choices.opened.has(id) ? 'fewer' : 'more'}`, () => '')];
+
 function command({purpose, line, where}) {
   return make('div', {class: 'command', 'data-key': line}, small(`${purpose} (${where})`),
-    make('div', {}, make('code', {}, line), make('button', {type: 'button', 'aria-label': `Copy: ${line}`}, 'Copy')));
+    make('div', {}, make('code', {}, line.split(' ').map((word, at) => [at > 0 && ' ', make('span', {}, word)])), make('button', {type: 'button', 'aria-label': `Copy: ${line}`}, 'Copy')));
 }
 
 function problemWords(data, each) {
@@ -79,7 +89,7 @@ function problemCards(data, problems, all) {
 }
 const problemSection = content => make('section', {'data-key': 'problems', 'aria-label': 'Problems'}, content);
 
-const progress = each => [each.step, each.total_bytes && `${size(each.done_bytes)} of ${size(each.total_bytes)}`,
+const progress = each => [each.step, each.total_bytes && `${dataSize(each.done_bytes)} of ${dataSize(each.total_bytes)}`,
   each.waits_for && `waits for ${each.waits_for}`].filter(Boolean).join('; ');
 const subjectOf = operation => ['drain', 'drill'].includes(operation.kind) ? strong(operation.subject) : link(operation.subject);
 const titleOf = operation => strong(operation.move?.trigger === FAILOVER ? 'Failover' : capitalised(operation.kind), operation.subject && [' of ', subjectOf(operation)]);
@@ -96,7 +106,7 @@ function underWay(data, operations, notes) {
   return all.length > 0 && make('section', {'data-key': 'work', 'aria-label': 'Under way'}, firstOf('more work', all, 3, some => some.map(line)));
 }
 
-const operationTable = (operations, now) => table(operations, {Operation: each => titleOf(each),
+const operationTable = (operations, now) => longTable('older operations', operations, 50, {Operation: each => titleOf(each),
   Result: each => outcome(each.outcome), Host: each => each.host, Began: each => when(each.began_at, now),
   Took: each => each.began_at && each.ended_at ? age((each.ended_at - each.began_at) / 1000) : '', Details: each => each.message || progress(each)}, 'None lately.');
 

@@ -54,9 +54,6 @@ def transfer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[SshTra
             raise MoveRefused(f"Move {move} does not wait for data from {source}")
         return str(tmp_path / "target" / ("one file.db" if number else ""))
 
-    def logs_of(name: str, lines: int) -> str:
-        return f"{lines} lines of {name}, with é\n"
-
     def answer(text: str) -> str:
         ident, method, params = envelope.parse_request(text)
         return envelope.result(ident, [method, params])
@@ -68,7 +65,7 @@ def transfer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[SshTra
         engine.connect(str(tmp_path / "engine.sock"))
         return engine
 
-    server = DataServer(str(tmp_path / "transfer"), path_of, logs_of, answer, connect)
+    server = DataServer(str(tmp_path / "transfer"), path_of, answer, connect)
     server.start()
     settings = types.SimpleNamespace(state_dir=str(tmp_path), ssh_key_file="key", copy_kib_s=0)
     yield SshTransfer(settings)

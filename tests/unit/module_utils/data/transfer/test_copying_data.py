@@ -138,9 +138,3 @@ def test_the_key_can_neither_read_nor_write_anything_else(transfer, tmp_path, co
     done = subprocess.run([str(tmp_path / 'bin' / 'ssh'), '10.0.0.2', *(command.replace('%s', MOVE)).split()], capture_output=True, check=False, timeout=30,
                           stdin=subprocess.DEVNULL)
     assert done.returncode != 0 and b'root:' not in done.stdout
-
-
-def test_the_logs_of_a_workload_are_read_through_the_same_key(transfer):
-    assert transfer.logs(TARGET, 'shop', 100) == '100 lines of shop, with é\n'
-    with pytest.raises(EngineError, match='neither copies data nor shows logs'):
-        transfer.logs(TARGET, '../shop', 100)

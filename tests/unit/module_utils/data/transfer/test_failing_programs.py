@@ -71,13 +71,6 @@ def test_an_image_is_not_sent_if_ssh_fails_or_ends_early(transfer, program, scri
         transfer.send(TARGET, MOVE, [bytes(4 << 20)])
 
 
-@pytest.mark.parametrize('script, reason', [(TWO_ERRORS + 'exit 2', 'last'), ('exit 255', 'ssh exited with status 255')])
-def test_unreadable_logs_are_reported_with_the_last_error(transfer, program, script, reason):
-    program('ssh', script)
-    with pytest.raises(EngineError, match='^The logs of shop on h2 cannot be read: %s$' % reason):
-        transfer.logs(TARGET, 'shop', 10)
-
-
 def test_a_copy_reports_its_latest_progress_and_the_bytes_that_it_sent(transfer, program, data):
     program('rsync', r"printf '\r  1,024  10%%\r  2,048,000  20%%\nTotal bytes sent: 1,234,567\n'")
     seen = []
@@ -153,8 +146,8 @@ def test_a_connection_is_shared_until_new_ones_are_asked_for(transfer, program):
     runs = program('ssh', '')
     for _drill in range(2):
         transfer.reconnect()
-        transfer.logs(TARGET, 'shop', 1)
-        transfer.logs(TARGET, 'shop', 1)
+        transfer.sync(TARGET, 'a-move-id')
+        transfer.sync(TARGET, 'a-move-id')
     paths = [word for each in runs() for word in each.split() if word.startswith('ControlPath=')]
     assert paths[0] == paths[1] != paths[2] == paths[3]
 

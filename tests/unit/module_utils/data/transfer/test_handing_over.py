@@ -28,8 +28,7 @@ class Watcher:
     def __init__(self, folder):
         self.folder, self.data, self.log = folder, folder / 'data', folder / 'log'
         self.engine, self.connection = socket.socketpair()
-        self.server = DataServer(str(folder), lambda *_request: str(self.data), lambda name, lines: '%d lines of %s' % (lines, name),
-                                 str.upper, {'h1': self.connection}.get, self._note_arrival)
+        self.server = DataServer(str(folder), lambda *_request: str(self.data), str.upper, {'h1': self.connection}.get, self._note_arrival)
         # Closing the server waits for its answers.
         self.server.daemon_threads = False
         self.server.timeout = 30
@@ -75,8 +74,7 @@ def test_only_root_and_the_group_of_the_ssh_user_may_use_the_socket(watcher):
 
 @pytest.mark.parametrize('command, status, output, errors', [
     ('call', 0, 'REQUEST', ''),
-    ('logs shop 5', 0, '5 lines of shop', ''),
-    ('logs shop all', 2, '', 'ringfleet: the request neither copies data nor shows logs\n'),
+    ('data shop all', 2, '', 'ringfleet: the request does not copy data\n'),
 ])
 def test_the_watcher_answers_through_the_files_of_the_command_and_closes_them(watcher, capfd, command, status, output, errors):
     assert watcher.run(command, 'request') == status

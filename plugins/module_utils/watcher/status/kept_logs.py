@@ -1,0 +1,163 @@
+# Copyright (c) 2026, the ringfleet.core authors
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the last lines of containers that have ended, because Docker deletes a log with its
+container.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Iterable, Mapping
+from functools import partial
+from logging import Logger
+from typing import Any, TypedDict
+
+from ...cluster.last_pass import LastPass
+from ...engine.interface import Engine, Event
+from ...errors import EngineError, FilesError
+from ...lib.clock import Clock
+from ...lib.files.record import Record, RecordFiles
+from ...lib.workers import Workers
+from ...names import (
+    DRILL,
+    LABEL_SERVICE,
+    LABEL_TWIN_FOR,
+    UP,
+    application_of,
+    container_of,
+    is_one_off,
+    workload_of,
+)
+
+# Of a container, and of an application on one host.
+_LINES, _CONTAINER_BYTES, _APPLICATION_BYTES = 1000, 128 << 10, 2 << 20
+KEPT_MS = 7 * 86400 * 1000
+# The record of an application has this and its name.
+_RECORD = 'log-of-'
+# For the time and the punctuation in the record.
+_LINE_BYTES = 26
+
+
+class ContainerLog(TypedDict):
+    """``lines``: (nanoseconds, text), oldest first."""
+
+    id: str
+    name: str
+    service: str
+    lines: list[tuple[int, str]]
+
+
+def empty_log(ident: str, name: str, labels: Mapping[str, str]) -> ContainerLog:
+    """:param name: as Docker has it, which may be that of a leftover copy."""
+    name = container_of(name, ident)
+    return {'id': ident, 'name': name, 'service': labels.get(LABEL_SERVICE, name), 'lines': []}
+
+
+def application_in(ident: str, name: str, labels: Mapping[str, str]) -> str:
+    """The application to whose log a container belongs. '' for "compose run", which prints data."""
+    own = '' if is_one_off(labels) else workload_of(container_of(name, ident), labels)
+    return str(labels.get(LABEL_TWIN_FOR) or own)
+
+
+def last_within(lines: list[tuple[int, str]], size: int) -> list[tuple[int, str]]:
+    """The last lines that fit into so many bytes."""
+    for at in reversed(range(len(lines))):
+        size -= _size([lines[at]])
+        if size < 0:
+            return lines[at + 1:]
+    return lines
+
+
+def _size(lines: Iterable[tuple[int, str]]) -> int:
+    return sum(_LINE_BYTES + len(text.encode()) for _at, text in lines)
+
+
+class KeptLogs:
+    """Only root can read them. Methods raise FilesError if a record cannot be written."""
+
+    def __init__(self, jobs: Workers, *, clock: Clock, engine: Engine, last_pass: LastPass,
+                 log: Logger, records: RecordFiles) -> None:
+        self._jobs = jobs
+        self._clock = clock
+        self._engine = engine
+        self._last_pass = last_pass
+        self._log = log
+        self._records = records
+        # {application: the wall-clock millisecond at which its oldest log was kept}
+        self._oldest = Record(records, 'kept-logs')
+        self._lock = threading.Lock()
+        self._stopped: set[str] = set()
+
+    def event(self, event: Event) -> None:
+        """Compose may remove a container before its end is seen here, so the signal counts too."""
+        if event.action in ('kill', 'die'):
+            self._start(event.action, event.id, event.name, event.labels)
+
+    def run(self) -> None:
+        """Keep the logs of containers that have ended without an event, and drop old ones."""
+        stopped = {each.id: each for workload in self._last_pass.view.managed
+                   for each in workload.containers if each.state not in (*UP, 'created')}
+        for ident in stopped.keys() - self._stopped:
+            self._start('die', ident, stopped[ident].name, stopped[ident].labels)
+        self._stopped = set(stopped)
+        for name, at in self._oldest.entries().items():
+            if self._clock.wall() - at > KEPT_MS:
+                self._jobs.start('expire ' + name, partial(self._change, name, None))
+
+    def of(self, application: str) -> list[ContainerLog]:
+        """In the order in which they were kept."""
+        return [each['log'] for each in self._read(application)]
+
+    def delete(self, application: str) -> None:
+        """Delete all logs of an application."""
+        with self._lock:
+            self._write(application, [])
+
+    def _start(self, occasion: str, ident: str, name: str, labels: Mapping[str, str]) -> None:
+        application, view = application_in(ident, name, labels), self._last_pass.view
+        is_managed = any(application_of(each.name) == application for each in view.managed)
+        if is_managed and application != DRILL and any(
+                row.owner and application_of(row.name) == application
+                for row in view.rows.values()):
+            self._jobs.start(occasion + ident,
+                             partial(self._keep, application, empty_log(ident, name, labels)))
+
+    def _keep(self, application: str, log: ContainerLog) -> None:
+        try:
+            log['lines'] = last_within(self._engine.log_lines(log['id'], 0, _LINES),
+                                       _CONTAINER_BYTES)
+        except EngineError as exc:
+            # It was removed too soon, or its logging driver keeps nothing.
+            self._log.debug('the log of %s is not kept: %s', log['name'], exc)
+        if log['lines']:
+            self._change(application, log)
+
+    def _change(self, application: str, new: ContainerLog | None) -> None:
+        now = self._clock.wall()
+        try:
+            with self._lock:
+                kept = [each for each in self._read(application) if now - each['at'] <= KEPT_MS]
+                if new is not None:
+                    former = [each['log'] for each in kept if each['log']['id'] == new['id']]
+                    if former and former[0]['lines'][-1][0] >= new['lines'][-1][0]:
+                        return
+                    kept = [each for each in kept if each['log']['id'] != new['id']]
+                    kept.append({'at': now, 'log': new, 'size': _size(new['lines'])})
+                while sum(each['size'] for each in kept) > _APPLICATION_BYTES:
+                    del kept[0]
+                self._write(application, kept)
+        except FilesError as exc:
+            self._log.warning('the logs of %s are not kept: %s', application, exc)
+
+    def _read(self, application: str) -> list[dict[str, Any]]:
+        is_known = application in self._oldest.entries()
+        return self._records.read_record(_RECORD + application).get('logs', []) if is_known else []
+
+    def _write(self, application: str, kept: list[dict[str, Any]]) -> None:
+        # In this order, no record is left that nothing expires.
+        if kept:
+            self._oldest.put(application, kept[0]['at'])
+        self._records.write_record(_RECORD + application, {'logs': kept})
+        if not kept:
+            self._oldest.drop(application)
