@@ -245,14 +245,15 @@ class VersionRecorder:
     def _change(self, name: str, change: Callable[[Timeline], Timeline]) -> Timeline:
         """As Timelines.change. Announces a deployment, and again if its author is known later."""
         def noting(line: Timeline) -> Timeline:
-            before[:] = line.point.deployment, line.point.author
+            before[:] = line.point.deployment, line.point.author, line.is_restoring
             return change(line)
 
         before: list[object] = []
         line = self._timelines.change(name, noting)
         point = line.point
-        is_new = bool(before[0]) and before[0] != point.deployment and point.why != REMOVAL
-        if is_new or point.author and before != [point.deployment, point.author]:
+        # A restore has an event of its own.
+        is_new = bool(before[0]) and before[0] != point.deployment and not before[2]
+        if is_new or point.author and before[:2] != [point.deployment, point.author]:
             self._events.send(DEPLOYED, name, detail='%s: %s' % (
                 signed(point.author, point.commit) or 'by an unknown author',
                 point.changes or point.version))
