@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 
 import pytest
+from ansible_collections.ringfleet.core.plugins.module_utils.engine.log_stream import PRESENT, last_lines
 
 LINES = [str(number) for number in range(1, 3001)]
 
@@ -32,8 +33,9 @@ def test_a_followed_log_is_complete_after_the_removal_of_its_container(bench, ha
         engine.boxes[ident]["log"].extend(enumerate(LINES, 1))
     found, first = read(fast, len(LINES)), read(slow, 1)
     assert [text for _at, text in found] == LINES and fast.is_open
-    assert [(at, text.rstrip("\r")) for at, text in engine.log_lines(ident, found[0][0], 2, found[-1][0] - 1)] == [
-        line for line in found if line[0] < found[-1][0]][-2:]
+    assert read(engine.follow_log(ident, 0, 0, found[-1][0] - 1)) == [line for line in found if line[0] < found[-1][0]]
+    lines, has_more = last_lines(engine.follow_log(ident, 0, 3, PRESENT), 2, 1000, 60)
+    assert ([at for at, _text in lines], has_more) == ([at for at, _text in found[-2:]], True)
     engine.stop(ident, 1)
     assert read(engine.follow_log(ident, found[-3][0], 0)) == read(engine.follow_log(ident, 0, 2)) == found[-2:]
     engine.remove(ident)

@@ -326,11 +326,11 @@ class FakeEngine(FakeResources, FakeImages, FakeHealth, Engine):
         box['HostConfig']['RestartPolicy'] = dict(policy)
         self._emit('update', box)
 
-    def log_lines(self, ref, since_ns, limit, until_ns=0):
-        return [line for line in self._box(ref)['log'] if since_ns < line[0] <= (until_ns or line[0])][-limit:]
+    def log_lines(self, ref, since_ns, limit):
+        return [line for line in self._box(ref)['log'] if line[0] > since_ns][-limit:]
 
-    def follow_log(self, ref, since_ns, limit):
-        return FakeLogStream(self._box(ref), since_ns, limit)
+    def follow_log(self, ref, since_ns, limit, until_ns=0):
+        return FakeLogStream(self._box(ref), since_ns, limit, until_ns)
 
     def position(self, since_s):
         """The position in ``queue`` of the first event that a client gets if it asks for the events since a second."""

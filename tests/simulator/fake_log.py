@@ -9,8 +9,9 @@ from __future__ import annotations
 class FakeLogStream:
     """Like engine.log_stream.LogStream. It outlives the removal of its container."""
 
-    def __init__(self, box, since_ns, limit):
-        self._box, self._since_ns = box, since_ns
+    def __init__(self, box, since_ns, limit, until_ns):
+        self._box, self._since_ns, self._until_ns, self.error = box, since_ns, until_ns, ""
+        self._started = box["State"]["StartedAt"]
         self._next = max(0, len(box["log"]) - limit) if limit else 0
         self.is_open = True
 
@@ -19,10 +20,11 @@ class FakeLogStream:
         while self.is_open and size > 0 and self._next < len(log):
             at, text = log[self._next]
             self._next += 1
-            if at > self._since_ns:
+            if self._since_ns < at <= (self._until_ns or at):
                 found.append((at, text))
                 size -= len(text)
-        if self._next == len(log) and self._box["State"]["Status"] not in ("running", "paused"):
+        state = self._box["State"]
+        if self._next == len(log) and (self._until_ns or state["Status"] not in ("running", "paused") or state["StartedAt"] != self._started):
             self.close()
         return found
 

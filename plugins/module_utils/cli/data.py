@@ -18,8 +18,8 @@ from .tables import Table, clock
 
 Answer = tuple[Any, Any, bool]
 _MEASURE_S, _DELETE_S, _START_S = 10.0, 86400.0, 30.0
-_LEFTOVER = ('The stopped containers of %s are still here, with what they wrote last in: %s. Do not '
-             'start them. That data is put aside when they are removed.')
+_LEFTOVER = ('The stopped containers of %s are still here, with what they wrote last in: %s. '
+             'Do not start them. That data is put aside when they are removed.')
 
 
 def data(client: Client, _arguments: Namespace) -> Answer:

@@ -44,6 +44,11 @@ def seconds(text):
     return found_s
 
 
+def number(text):
+    """A number of lines. 0 would mean the default."""
+    return max(1, int(text))
+
+
 def compose(client, arguments):
     """Run any command of Docker Compose on the host where the project of this folder runs."""
     # Its imports would make the start of all other commands take 60 % longer.
@@ -72,7 +77,7 @@ COMMANDS = {
     'why': (show.why, [_NAME]),
     'logs': (show.logs, [_NAME, _option('services', nargs='*', metavar='SERVICE', help='default: all'), _SINCE,
                          _option('--until', default='', metavar='WHEN', help='only up to this time'),
-                         _option('-n', '--lines', '--tail', type=int, default=0, help='number of last lines; default: 100, or 10000 with --since'),
+                         _option('-n', '--lines', '--tail', type=number, default=0, help='number of last lines; default: 100, or 10000 with --since'),
                          _option('-f', '--follow', action='store_true', help='go on and print new lines, also after a deployment, move or failover')]),
     'once': (jobs.once, [
         _option('job', metavar='JOB', help='a name that is the same on all hosts'),
@@ -233,7 +238,12 @@ def main(argv=None, out=sys.stdout, err=sys.stderr):
     own, passed = argv[:end], argv[end:]
     if '--' in own and next((each for each in own if each in COMMANDS), '') == 'once':
         own, passed = argv[:argv.index('--')], argv[argv.index('--') + 1:]
-    arguments = _parser(*argv[:1]).parse_args(own)
+    parser = _parser(*argv[:1])
+    arguments, rest = parser.parse_known_args(own)
+    # Before Python 3.12, argparse finds no service after an option.
+    if rest and (arguments.command != 'logs' or any(each.startswith('-') for each in rest)):
+        parser.error('unrecognized arguments: %s' % ' '.join(rest))
+    arguments.services = getattr(arguments, 'services', []) + rest
     arguments.words, arguments.out = passed, out
     arguments.progress = ProgressDisplay(err)
     arguments.say = arguments.progress.say

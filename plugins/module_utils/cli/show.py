@@ -99,8 +99,8 @@ def logs(client, arguments):
     answer = history.patient(client).call('workload.logs', name=arguments.name, lines=arguments.lines, since=since, until=until, services=arguments.services)
     for source, reason in answer['unread'].items():
         arguments.say('The lines of %s are missing: %s' % (source, reason))
-    if answer['has_more'] and since and not arguments.lines:
-        arguments.say('These are only the last lines since that time. For earlier ones, add --until with the time of the first line.')
+    for note in answer['notes']:
+        arguments.say(note)
     return answer, answer['text'].rstrip('\n'), not answer['unread']
 
 

@@ -59,7 +59,7 @@ def translated(missing: type[EngineError] = NoSuchContainer) -> Iterator[None]:
         raise missing(without_options(exc.explanation or str(exc))) from exc
     except docker.errors.APIError as exc:
         # Docker still lists a container while it removes it.
-        if missing is NoSuchContainer and 'is marked for removal' in (exc.explanation or ''):
+        if missing is NoSuchContainer and 'marked for removal' in (exc.explanation or ''):
             raise missing(exc.explanation) from exc
         raise EngineError(without_options('Docker refused: %s' % (exc.explanation or exc))) from exc
     except (docker.errors.DockerException, requests.exceptions.RequestException, OSError,

@@ -23,7 +23,7 @@ from .daemon.container_locks import ContainerLocks
 from .daemon.long_requests import LongRequests
 from .interface import LIFE, STATE, Engine, Event, summary_of, without_helpers
 from .layer import folder_of, ns_of, own_changes, timed_on_disk
-from .log_stream import last_lines, open_log, without_headers
+from .log_stream import open_log, without_headers
 from .pauses import Pauses
 from .tar_files import dated, joined
 
@@ -358,18 +358,15 @@ class DockerEngine(Engine):
         if not answer.ok and answer.status_code not in (404, 409):
             raise EngineError('Docker refused to remove image %s: %s' % (name, answer.text.strip()))
 
-    def log_lines(self, ref, since_ns, limit, until_ns=0):
-        if until_ns:
-            found = self.inspect(ref)
-            return last_lines(open_log(self._url, found['Id'], found['Config'].get('Tty', False), since_ns, 0, until_ns), limit)
+    def log_lines(self, ref, since_ns, limit):
         with self._locks.asking(ref), _translated():
             raw = self._loop_client.logs(ref, stdout=True, stderr=True, timestamps=True, tail=limit,
                                          since=max(1, since_ns // 10 ** 9))
         return [(at, text) for at, text in log_of(raw) if at > since_ns]
 
-    def follow_log(self, ref, since_ns, limit):
+    def follow_log(self, ref, since_ns, limit, until_ns=0):
         found = self.inspect(ref)
-        return open_log(self._url, found['Id'], found['Config'].get('Tty', False), since_ns, limit)
+        return open_log(self._url, found['Id'], found['Config'].get('Tty', False), since_ns, limit, until_ns)
 
     def events(self, since_s):
         with _translated(), self._daemon.same_process():

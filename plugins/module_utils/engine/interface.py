@@ -252,12 +252,15 @@ class Engine(ABC):
         """Remove the name of an image, and the image if it has no other. Does nothing if it does not exist, or a container uses it."""
 
     @abstractmethod
-    def log_lines(self, ref, since_ns, limit, until_ns=0):
-        """Log lines after ``since_ns``: ``[(nanoseconds, text), ...]``, oldest first, at most the last ``limit`` lines up to ``until_ns``."""
+    def log_lines(self, ref, since_ns, limit):
+        """Log lines after ``since_ns``: ``[(nanoseconds, text), ...]``, oldest first, at most the last ``limit`` lines."""
 
     @abstractmethod
-    def follow_log(self, ref, since_ns, limit):
-        """A log_stream.LogStream of the lines after ``since_ns``, until the container stops. It begins with at most ``limit`` old lines, or all for 0."""
+    def follow_log(self, ref, since_ns, limit, until_ns=0):
+        """A log_stream.LogStream of the lines after ``since_ns``, until the container stops. It begins with at most ``limit`` old lines, or all for 0.
+
+        :param until_ns: end with the last line that exists up to this time. ``limit`` also counts the lines after it.
+        """
 
     @abstractmethod
     def events(self, since_s):

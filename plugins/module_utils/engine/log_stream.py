@@ -12,16 +12,22 @@ from __future__ import annotations
 import contextlib
 import socket
 import time
-from collections import deque
+from collections.abc import Sequence
 from http import HTTPStatus
 from urllib.parse import urlencode
 
-from ..errors import EngineError, EngineUnavailable
+from ..errors import EngineError, EngineUnavailable, NoSuchContainer
 from .layer import ns_of
 from .reader import REMEDY
 
-_CONNECT_S, _WHOLE_S = 5.0, 20.0
-_CHUNK = 1 << 20
+# (nanoseconds, text)
+Line = tuple[int, str]
+# As until_ns, it ends a log with its present last line. It is in the year 2255.
+PRESENT = 9 * 10 ** 18
+_CONNECT_S = 5.0
+_CHUNK, _LINE_BYTES = 1 << 20, 26
+# The first byte of a message about an error of Docker.
+_ERRORS = 3
 # The socket holds only a few hundred lines, so Docker gets a moment to refill it.
 _GAP_S, _BURST_S = 0.005, 0.2
 # Without a terminal, each message has a header that ends with its length in four bytes.
@@ -31,7 +37,7 @@ _LONGEST_LINE = 1 << 16
 
 def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int,
              until_ns: int = 0) -> LogStream:
-    """As Engine.follow_log, unless it ends at ``until_ns``. :param url: of the engine's socket."""
+    """As Engine.follow_log. :param url: of the engine's Unix socket."""
     query = {'stdout': 1, 'stderr': 1, 'timestamps': 1, 'tail': limit or 'all',
              'since': '%d.%09d' % divmod(since_ns + 1, 10 ** 9),
              **({'until': '%d.%09d' % divmod(until_ns, 10 ** 9)} if until_ns else {'follow': 1})}
@@ -48,19 +54,39 @@ def open_log(url: str, ident: str, has_terminal: bool, since_ns: int, limit: int
     return LogStream(connection, has_terminal)
 
 
-def last_lines(stream: LogStream, limit: int) -> list[tuple[int, str]]:
-    """Read a log to its end. Docker would count the last lines before it looks at their times."""
-    found: deque[tuple[int, str]] = deque(maxlen=limit)
-    deadline = time.monotonic() + _WHOLE_S
+def last_within(lines: Sequence[Line], count: int, size: int) -> list[Line]:
+    """The last lines, as many as fit into so many bytes."""
+    lines = lines[-count:]
+    for at in reversed(range(len(lines))):
+        size -= size_of(lines[at])
+        if size < 0:
+            return list(lines[at + 1:])
+    return list(lines)
+
+
+def size_of(line: Line) -> int:
+    """Its bytes as JSON, about."""
+    return _LINE_BYTES + len(line[1].encode())
+
+
+def last_lines(stream: LogStream, count: int, size: int,
+               within_s: float) -> tuple[list[Line], bool]:
+    """Read a log to its end. Returns them as ``last_within``, and whether there were more.
+
+    :raises EngineError: as LogStream.read, or that takes too long.
+    """
+    found: list[Line] = []
+    deadline, total = time.monotonic() + within_s, 0
     with contextlib.closing(stream):
         while stream.is_open:
             if time.monotonic() > deadline:
-                raise EngineError('It is too long to be searched in %d s. Name a later time to '
-                                  'begin with' % _WHOLE_S)
-            lines = stream.read(_CHUNK)
-            found.extend(lines)
-            time.sleep(0 if lines else _GAP_S)
-    return list(found)
+                raise EngineError('It is too long to be searched in time. Name a later time to '
+                                  'begin with')
+            if lines := stream.read(_CHUNK):
+                found, total = last_within(found + lines, count, size), total + len(lines)
+            elif stream.is_open:
+                time.sleep(_GAP_S)
+    return found, total > len(found)
 
 
 def without_headers(stream: bytes) -> bytes:
@@ -78,7 +104,10 @@ def _end_of(stream: bytes | bytearray, header: int) -> int:
 
 
 class LogStream:
-    """Docker's answer to a request for a log. ``is_open`` until all lines are read."""
+    """Docker's answer to a request for a log. ``is_open`` until all lines are read.
+
+    ``error``: why Docker has ended it early, or ''.
+    """
 
     def __init__(self, connection: socket.socket, has_terminal: bool) -> None:
         self._connection = connection
@@ -86,6 +115,7 @@ class LogStream:
         self._buffer = bytearray()
         self._has_begun = False
         self._at = 0
+        self.error = ''
         self.is_open = True
 
     def read(self, size: int) -> list[tuple[int, str]]:
@@ -100,7 +130,9 @@ class LogStream:
                 return []
             if int(head.split()[1]) != HTTPStatus.OK:
                 self.close()
-                raise EngineError('Docker refused: %s' % body.decode('utf-8', 'replace').strip())
+                is_gone = int(head.split()[1]) in (HTTPStatus.NOT_FOUND, HTTPStatus.CONFLICT)
+                raise (NoSuchContainer if is_gone else EngineError)(
+                    'Docker refused: %s' % body.decode('utf-8', 'replace').strip())
             self._buffer, self._has_begun = body, True
         return [self._line(each) for each in iter(self._next_message, None)]
 
@@ -136,7 +168,11 @@ class LogStream:
         if not 0 < end <= len(buffer):
             return None
         message = bytes(buffer[start:end])
+        is_error = not self._has_terminal and buffer[0] == _ERRORS
         del buffer[:end]
+        if is_error:
+            self.error = message.decode('utf-8', 'replace').strip()
+            return None
         return message
 
     def _line(self, message: bytes) -> tuple[int, str]:

@@ -12,6 +12,7 @@ from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.host_down import ALWAYS, fleet_of, runs
 from simulator.fixtures.project import fleet_with_project
+from simulator.fixtures.replicas import fleet_with_replicas
 from simulator.fixtures.supervision import Shop
 
 MANAGED = {"ringfleet.managed": "true"}
@@ -81,6 +82,37 @@ def test_logs_of_unmanaged_containers_are_neither_kept_nor_shown():
     assert host.watcher.logs.read("private", 10, 0, 0, [])["logs"] == []
 
 
+def test_a_plain_container_with_the_name_of_a_project_is_not_part_of_it():
+    host = fleet_with_project()["h1"]
+    host.engine.run("shop", "web:1", {})
+    write(host, "secret", "shop")
+    host.engine.stop("shop", 1)
+    host.fleet.run(3)
+    assert logs(host.fleet["h2"], "shop") == [""]
+
+
+def test_other_hosts_do_not_show_the_log_of_a_released_application():
+    fleet = fleet_of(3)
+    ringfleet(fleet["h2"], "release", "web")
+    write(fleet["h1"], "secret")
+    assert logs(fleet["h2"], "web") == [""]
+
+
+def test_the_dead_host_of_an_old_replica_is_named():
+    fleet = fleet_with_replicas()
+    history.skip(fleet, 8 * 86400)
+    power_off(fleet["h3"])
+    fleet.run(80)
+    assert logs(fleet["h1"], "shop", code=1)[0] == "The lines of h3 are missing: Host h3 is down"
+
+
+def test_a_kept_log_that_lacks_its_first_lines_says_so():
+    host = fleet_of(3)["h1"]
+    host.engine._box("web")["log"].extend((host.clock.wall() * 10 ** 6 + at, "x") for at in range(1500))
+    replace_web(host)
+    assert logs(host, "web", "--since", "1h") == ["Of the former container web on h1, only the last lines were kept.", *["x"] * 1000]
+
+
 def test_destroy_deletes_the_kept_logs():
     fleet = fleet_of(3)
     write(fleet["h1"], "first")
@@ -134,6 +166,7 @@ def test_the_story_names_who_did_what_and_outlives_other_events(monkeypatch):
 def test_a_crash_loop_is_one_event_and_a_stop_is_none():
     fleet = fleet_of(3)
     fleet["h1"].engine.run("loop", "web:1", dict(MANAGED, **{LABEL_LIFE: "8"}), None, ALWAYS)
+    fleet["h1"].engine._box("web")["State"]["ExitCode"] = 143
     fleet["h1"].engine.stop("web", 1)
     fleet.run(120)
     assert [each for each in story(fleet["h2"]) if each[0] == "crashed"] == [["crashed", "loop", "loop has ended with exit code 1"]]

@@ -36,8 +36,10 @@ from .condition import (
 _MOST_STATES = 100
 # For Compose to replace containers, and for their inspection.
 _CHANGE_S = 600.0
-# By then, the row of an application shows that a person has stopped it.
-_STOP_S = 15.0
+# A crash loop is announced again after this time.
+_CRASH_S = 3600.0
+# SIGHUP, SIGUSR1 and SIGUSR2 ask for a reload.
+_RELOADS = ('1', '10', '12')
 
 
 class Applications:
@@ -73,8 +75,10 @@ class Applications:
         self._conditions: dict[str, Condition] = {}
         # {id of a container: its last exit code}. Docker forgets it at the next start.
         self._exit_codes = Notes()
-        # The ids of the containers whose present trouble was announced.
-        self._crashed: set[str] = set()
+        # {id of a container: the monotonic second until which its end is not announced}
+        self._quiet_until = Notes()
+        # The ids of those that were asked to stop.
+        self._signalled = Notes()
         self._missing_since: dict[str, float] = {}
         # {application: {container: id}} of those that should run.
         self._wanted: dict[str, dict[str, str]] = {}
@@ -83,6 +87,20 @@ class Applications:
         """Take note of an engine's event."""
         if event.action == 'die' and event.labels.get('exitCode', '').isdecimal():
             self._exit_codes.put(event.id, int(event.labels['exitCode']))
+            self._note_end(event)
+        elif event.action == 'kill' and event.labels.get('signal') not in _RELOADS:
+            self._signalled.put(event.id, True)
+        elif event.action == 'start':
+            self._signalled.drop(event.id)
+
+    def _note_end(self, event: Any) -> None:
+        """An end that nobody has asked for, with another exit code than 0, is a crash."""
+        name = next((name for name, its in self._wanted.items() if event.id in its.values()), '')
+        now, code = self._clock.monotonic(), int(event.labels['exitCode'])
+        if name and code and not self._signalled.get(event.id) and (
+                now >= self._quiet_until.get(event.id, now)):
+            self._quiet_until.put(event.id, now + _CRASH_S)
+            self._on_crash(name, '%s has ended with exit code %d' % (event.name, code))
 
     def update(self) -> None:
         """Look at all containers that should run."""
@@ -114,29 +132,12 @@ class Applications:
                 # During a move the containers stop and start as the move needs it.
                 conditions[each.id] = before if row.move and before else next_condition(
                     before, health, now, row.exclusive, self._ran(each.id) or is_given_up)
-                self._note_crash(workload.name, each, before, conditions[each.id])
         self._missing_since = {
             name: self._missing_since.get(name, now) for name in self._missing()
             if view.rows[name].desired_state == WANTED}
         self._conditions, self._wanted = conditions, wanted
-        self._exit_codes.retain(conditions)
-        self._crashed &= {ident for ident, each in conditions.items()
-                          if each.troubled_since is not None}
-
-    def _note_crash(self, name: str, container: Any, before: Condition | None,
-                    found: Condition) -> None:
-        """Once for each trouble, and at most CRASHES times an hour."""
-        if before is None or found.troubled_since is None or not found.exit_code:
-            return
-        if container.id not in self._crashed and len(found.crashes) <= CRASHES and (
-                found.repeats or found.state == RESTARTING or self._is_left_down(found)):
-            self._crashed.add(container.id)
-            self._on_crash(name, '%s has ended with exit code %d' % (
-                container.name, found.exit_code))
-
-    def _is_left_down(self, found: Condition) -> bool:
-        return found.state == EXITED and found.troubled_since is not None and (
-            self._clock.monotonic() - found.troubled_since >= _STOP_S)
+        for notes in (self._exit_codes, self._quiet_until, self._signalled):
+            notes.retain(conditions)
 
     def states(self) -> dict[str, str]:
         """{application: its state} of those that do not just run."""

@@ -116,7 +116,8 @@ class HistoryApi:
         self._transfer = transfer
         self._trials = trials
         self._present = present
-        self._recent: tuple[History, dict[str, list[tuple[int, int]]]] = History(is_pending=True), {}
+        self._recent: tuple[History, dict[str, list[tuple[int, int]]]] = (
+            History(is_pending=True), {})
         self._recent_until = 0.0
         for kind in (record.RESTORE, record.ROLLBACK):
             operations.on_restart(kind, self._resume)

@@ -211,7 +211,8 @@ class StatusApi:
                         prefetched_on=list(has_image.get(row.owner, {}).get(row.name, ())), changed_files=files, requests=None)
             data['removed'] = data['missing'] and row.name not in missing
             report = reports[row.owner].get(row.name)
-            data.update(standing_of(data, states.get(row.owner, {}), report, pending.get(row.name))._asdict(), has_data=bool(report and report.data))
+            data.update(standing_of(data, states.get(row.owner, {}), report, pending.get(row.name))._asdict())
+            data['has_data'] = bool(report and report.data)
             refused = refusals.against(row.name, backups.get(row.owner, ()))
             data['refused'] = {host: reasons for host, reasons in refused.items() if host != row.owner}
             data['devices'] = hosts_with_devices(row.name, reports[row.owner].values(), self._members.hosts()) if name and row.owner else None

@@ -8,19 +8,23 @@ container.
 from __future__ import annotations
 
 import threading
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from functools import partial
 from logging import Logger
 from typing import Any, TypedDict
 
 from ...cluster.last_pass import LastPass
+from ...cluster.snapshot import Snapshot
 from ...engine.interface import Engine, Event
+from ...engine.log_stream import PRESENT, Line, last_lines, size_of
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
 from ...lib.files.record import Record, RecordFiles
+from ...lib.notes import Notes
 from ...lib.workers import Workers
 from ...names import (
     DRILL,
+    LABEL_PROJECT,
     LABEL_SERVICE,
     LABEL_TWIN_FOR,
     UP,
@@ -35,23 +39,26 @@ _LINES, _CONTAINER_BYTES, _APPLICATION_BYTES = 1000, 128 << 10, 2 << 20
 KEPT_MS = 7 * 86400 * 1000
 # The record of an application has this and its name.
 _RECORD = 'log-of-'
-# For the time and the punctuation in the record.
-_LINE_BYTES = 26
+# A signal such as SIGHUP ends no container.
+_MOST_OPEN, _OPEN_S = 64, 600.0
+_READ_S = 10.0
 
 
 class ContainerLog(TypedDict):
-    """``lines``: (nanoseconds, text), oldest first."""
+    """``lines``: oldest first. ``is_cut``: it had earlier ones."""
 
     id: str
     name: str
     service: str
-    lines: list[tuple[int, str]]
+    lines: list[Line]
+    is_cut: bool
 
 
 def empty_log(ident: str, name: str, labels: Mapping[str, str]) -> ContainerLog:
     """:param name: as Docker has it, which may be that of a leftover copy."""
     name = container_of(name, ident)
-    return {'id': ident, 'name': name, 'service': labels.get(LABEL_SERVICE, name), 'lines': []}
+    return {'id': ident, 'name': name, 'service': labels.get(LABEL_SERVICE, name), 'lines': [],
+            'is_cut': False}
 
 
 def application_in(ident: str, name: str, labels: Mapping[str, str]) -> str:
@@ -60,17 +67,14 @@ def application_in(ident: str, name: str, labels: Mapping[str, str]) -> str:
     return str(labels.get(LABEL_TWIN_FOR) or own)
 
 
-def last_within(lines: list[tuple[int, str]], size: int) -> list[tuple[int, str]]:
-    """The last lines that fit into so many bytes."""
-    for at in reversed(range(len(lines))):
-        size -= _size([lines[at]])
-        if size < 0:
-            return lines[at + 1:]
-    return lines
+def is_managed(view: Snapshot, application: str, labels: Mapping[str, str]) -> bool:
+    """Whether a container with these labels is part of a managed application of this name.
 
-
-def _size(lines: Iterable[tuple[int, str]]) -> int:
-    return sum(_LINE_BYTES + len(text.encode()) for _at, text in lines)
+    A plain container may have the name of a project.
+    """
+    return any(application_of(workload.name) == application and (
+        LABEL_TWIN_FOR in labels or (LABEL_PROJECT in labels) == (LABEL_PROJECT in each.labels))
+        for workload in view.managed for each in workload.containers[:1])
 
 
 class KeptLogs:
@@ -88,9 +92,11 @@ class KeptLogs:
         self._oldest = Record(records, 'kept-logs')
         self._lock = threading.Lock()
         self._stopped: set[str] = set()
+        # {id of a container: (its log, since which monotonic second it is open)}
+        self._opened = Notes()
 
     def event(self, event: Event) -> None:
-        """Compose may remove a container before its end is seen here, so the signal counts too."""
+        """Compose removes a container right after its end, so the log is opened at the signal."""
         if event.action in ('kill', 'die'):
             self._start(event.action, event.id, event.name, event.labels)
 
@@ -101,6 +107,10 @@ class KeptLogs:
         for ident in stopped.keys() - self._stopped:
             self._start('die', ident, stopped[ident].name, stopped[ident].labels)
         self._stopped = set(stopped)
+        for ident, (stream, since) in self._opened.all().items():
+            if self._clock.monotonic() - since > _OPEN_S:
+                self._opened.drop(ident)
+                stream.close()
         for name, at in self._oldest.entries().items():
             if self._clock.wall() - at > KEPT_MS:
                 self._jobs.start('expire ' + name, partial(self._change, name, None))
@@ -116,17 +126,32 @@ class KeptLogs:
 
     def _start(self, occasion: str, ident: str, name: str, labels: Mapping[str, str]) -> None:
         application, view = application_in(ident, name, labels), self._last_pass.view
-        is_managed = any(application_of(each.name) == application for each in view.managed)
-        if is_managed and application != DRILL and any(
+        if application == DRILL or not is_managed(view, application, labels) or not any(
                 row.owner and application_of(row.name) == application
                 for row in view.rows.values()):
-            self._jobs.start(occasion + ident,
-                             partial(self._keep, application, empty_log(ident, name, labels)))
+            return
+        try:
+            self._jobs.start(occasion + ident, partial(self._open, ident) if occasion == 'kill'
+                             else partial(self._keep, application, empty_log(ident, name, labels)))
+        except RuntimeError as exc:
+            # No thread can be started. That of the events must go on.
+            self._log.warning('the log of %s may not be kept: %s', name, exc)
+
+    def _open(self, ident: str) -> None:
+        if self._opened.get(ident) is None and len(self._opened.all()) < _MOST_OPEN:
+            try:
+                stream = self._engine.follow_log(ident, 0, _LINES + 1)
+                self._opened.put(ident, (stream, self._clock.monotonic()))
+            except EngineError as exc:
+                self._log.debug('the log of %s cannot be opened: %s', ident[:12], exc)
 
     def _keep(self, application: str, log: ContainerLog) -> None:
+        stream, _at = self._opened.get(log['id'], (None, 0.0))
+        self._opened.drop(log['id'])
         try:
-            log['lines'] = last_within(self._engine.log_lines(log['id'], 0, _LINES),
-                                       _CONTAINER_BYTES)
+            log['lines'], log['is_cut'] = last_lines(
+                stream or self._engine.follow_log(log['id'], 0, _LINES + 1, PRESENT),
+                _LINES, _CONTAINER_BYTES, _READ_S)
         except EngineError as exc:
             # It was removed too soon, or its logging driver keeps nothing.
             self._log.debug('the log of %s is not kept: %s', log['name'], exc)
@@ -143,7 +168,7 @@ class KeptLogs:
                     if former and former[0]['lines'][-1][0] >= new['lines'][-1][0]:
                         return
                     kept = [each for each in kept if each['log']['id'] != new['id']]
-                    kept.append({'at': now, 'log': new, 'size': _size(new['lines'])})
+                    kept.append({'at': now, 'log': new, 'size': sum(map(size_of, new['lines']))})
                 while sum(each['size'] for each in kept) > _APPLICATION_BYTES:
                     del kept[0]
                 self._write(application, kept)

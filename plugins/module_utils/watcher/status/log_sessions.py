@@ -19,8 +19,7 @@ from ...engine.layer import ns_of
 from ...engine.log_stream import LogStream
 from ...errors import ContainerLocked, EngineError, EngineUnavailable, NoSuchContainer
 from ...lib.clock import Clock
-from ...names import LABEL_SERVICE, LABEL_TWIN_FOR, application_of, container_of
-from .kept_logs import application_in
+from ...names import LABEL_SERVICE, container_of
 
 MOST_LINES = 10000
 _ANSWER_BYTES = 1 << 20
@@ -58,7 +57,9 @@ class _LogSession:
 class LogSessions:
     """:param check: raises unless the workload of this name belongs on this host."""
 
-    def __init__(self, engine: Engine, clock: Clock, check: Callable[[str], None]) -> None:
+    def __init__(self, engine: Engine, clock: Clock, check: Callable[[str], None],
+                 containers: Callable[[str], list[Summary]]) -> None:
+        self._containers = containers
         self._engine = engine
         self._clock = clock
         self._check = check
@@ -80,7 +81,7 @@ class LogSessions:
             self._check(name)
             session = _LogSession()
         try:
-            listed = {each.id: each for each in self.containers(application_of(name))
+            listed = {each.id: each for each in self._containers(name)
                       if not services or each.labels.get(LABEL_SERVICE, each.name) in services}
             return self._read(session.containers, listed, positions, lines, began_ns)
         finally:
@@ -110,7 +111,7 @@ class LogSessions:
                 if ident in listed and not each.is_open:
                     new = self._open(listed[ident], each, positions, lines, began_ns)
                 if each.stream is not None and not lines:
-                    new = each.stream.read(size)
+                    new, each.error = each.stream.read(size), each.stream.error
             except (NoSuchContainer, ContainerLocked):
                 # It was removed just now, or the next request tries again.
                 pass
@@ -124,12 +125,6 @@ class LogSessions:
             if ident not in listed and not each.is_open:
                 del followed[ident]
         return _last(found, lines) if lines else found
-
-    def containers(self, application: str) -> list[Summary]:
-        """Without those that have never run: their names and logs may be incomplete."""
-        twins = [each for each in self._engine.helpers() if LABEL_TWIN_FOR in each.labels]
-        return [each for each in self._engine.containers() + twins if each.state != 'created'
-                if application_in(each.id, each.name, each.labels) == application]
 
     def _open(self, container: Summary, followed: _Followed, positions: dict[str, int],
               lines: int, began_ns: int) -> list[tuple[int, str]]:

@@ -4,7 +4,7 @@
 """Shows the logs of a workload on any host, wherever it runs."""
 from __future__ import annotations
 
-from ...cluster.events import ADOPTED, DEPLOYED
+from ...cluster.events import ADOPTED, DEPLOYED, RELEASED
 from ...cluster.host_states import LEFT, MEMBERS
 from ...cluster.last_pass import LastPass
 from ...cluster.lookups import Lookups
@@ -12,6 +12,7 @@ from ...cluster.membership import Membership
 from ...cluster.staging_copies import staging_copies
 from ...data.transfer.ssh import SshTransfer
 from ...engine.interface import Engine
+from ...engine.log_stream import PRESENT, last_lines, last_within
 from ...errors import ConfigError, EngineError, NoSuchContainer, RingfleetError, UnknownWorkload
 from ...lib.clock import Clock
 from ...lib.log_line import LogLine
@@ -19,17 +20,18 @@ from ...lib.moments import span_of
 from ...lib.workers import ForEach
 from ...model import WorkloadRow
 from ...moves.migration.request import readable_plan
-from ...names import application_of, check_workload_name, is_replica, replica_name, selects
+from ...names import LABEL_TWIN_FOR, application_of, check_workload_name, is_replica, replica_name, selects
 from ...replicas.controller import Replicas
 from ...rpc.registry import method
 from ...store.interface import Store
 from ...workloads.workloads import Workloads
-from .kept_logs import KEPT_MS, KeptLogs, empty_log, last_within
+from .kept_logs import KEPT_MS, KeptLogs, application_in, empty_log, is_managed
 from .log_sessions import MOST_LINES, LogSessions
 
 _LINES, _MOST_EVENTS = 100, 200
+_LIMITED = 'These are only the last lines. For earlier ones, add --until with the time of the first line.'
 # As JSON, a control character takes six bytes.
-_ANSWER_BYTES, _ANSWER_S = 2 << 20, 25
+_ANSWER_BYTES, _READ_S, _ANSWER_S = 2 << 20, 20, 30
 
 
 class Logs:
@@ -50,7 +52,7 @@ class Logs:
         self._replicas = replicas
         self._transfer = transfer
         self._workloads = workloads
-        self.sessions = LogSessions(engine, clock, self._check_here)
+        self.sessions = LogSessions(engine, clock, self._check_here, self._containers)
 
     @method('workload.logs')
     def logs(self, name: str, lines: int = 0, since: str = '', until: str = '', services: list = ()):
@@ -59,12 +61,14 @@ class Logs:
         ``unread``: {host or container: why its log is missing}. ``has_more``: older lines were left out. :param lines: 0 for the default.
         """
         rows, now, zone = self._rows_of(name), self._clock.wall(), self._clock.zone()
+        is_unbounded = bool(since) and not lines or lines > MOST_LINES
         lines = min(max(lines or (MOST_LINES if since else _LINES), 1), MOST_LINES)
         since_ns, until_ns = span_of(since, now, zone)[0] * 10 ** 6 - 1 if since else 0, (span_of(until, now, zone)[1] + 1) * 10 ** 6 - 1 if until else 0
         if until and since_ns >= until_ns:
             raise ConfigError('The time "since" is after the time "until"', 'Swap them.')
         present = {row.owner or self._host: row.name for row in rows}
-        former = [] if is_replica(name) else self._former_hosts(name, rows)
+        is_released = rows[0].desired_state == RELEASED and rows[0].instance
+        former = [] if is_replica(name) or is_released else self._former_hosts(name, rows)
         workloads = {**{host: name for host in former if host not in present}, **present}
         # One more line shows whether there are more.
         params = {'name': name, 'lines': lines + 1, 'since_ns': since_ns, 'until_ns': until_ns, 'services': list(services)}
@@ -84,10 +88,14 @@ class Logs:
         whole_since_ns = max((each['whole_since_ns'] for each in answers.values()), default=0)
         found = [each for each in _merged({host: answers[host] for host in workloads if host in answers}, workloads) if each.time_ns >= whole_since_ns]
         shown = found[-lines:]
-        shown = shown[len(shown) - len(last_within([(0, each.text) for each in shown], _ANSWER_BYTES)):]
+        shown = shown[len(shown) - len(last_within([(0, each.text) for each in shown], lines, _ANSWER_BYTES)):]
         with_host = any(each.host not in present for each in shown)
-        return {'name': name, 'host': ', '.join(present), 'text': ''.join(each.shown(name, with_host) + '\n' for each in shown),
-                'unread': dict(sorted(unread.items())), 'has_more': len(found) > len(shown) or bool(whole_since_ns)}
+        cut = ['Of the former container %s on %s, only the last lines were kept.' % (log['name'], host) for host in sorted(answers)
+               for log in answers[host]['logs'] if log['is_cut'] and len(shown) < lines]
+        is_limited = len(found) > len(shown) or bool(whole_since_ns)
+        return {'name': name, 'host': ', '.join(present), 'notes': cut + [_LIMITED] * (is_limited and is_unbounded),
+                'text': ''.join(each.shown(name, with_host) + '\n' for each in shown),
+                'unread': dict(sorted(unread.items())), 'has_more': is_limited or bool(cut)}
 
     @method('logs.hosts')
     def hosts(self, name: str):
@@ -127,7 +135,9 @@ class Logs:
         """The hosts that may still have logs of an application."""
         story = self._store.story(application_of(name), self._clock.wall() - KEPT_MS)
         plans = [readable_plan(self._store.move(each)) for each in {each.move for each in story[-_MOST_EVENTS:]} - {''}]
-        found = {*(each.host for each in story if each.kind in (ADOPTED, DEPLOYED)), *(host for row in rows for host in (row.previous, row.move_to)),
+        found = {*(each.host for each in story if each.kind in (ADOPTED, DEPLOYED, RELEASED)),
+                 *(each.partition('@')[2] for each in self._last_pass.view.rows if application_of(each) == name),
+                 *(host for row in rows for host in (row.previous, row.move_to)),
                  *(host for plan in plans if plan for host in (plan.source, plan.target))}
         return sorted(row.host for row in self._members.hosts() if row.host in found and row.state != LEFT)
 
@@ -139,30 +149,52 @@ class Logs:
 
     @method('logs.read')
     def read(self, name: str, lines: int, since_ns: int, until_ns: int, services: list):
-        """What this host has: ``logs``, each a kept_logs.ContainerLog; ``services``, also those that were not asked for; ``unread``."""
-        application, unread = application_of(check_workload_name(name)), {}
-        logs = {each['id']: each for each in self.kept.of(application)}
-        # The view lacks a replica that has just started.
-        is_managed = application in self._workloads.replicated or name in self._own_copies() or any(
-            application_of(each.name) == application for each in self._last_pass.view.managed)
-        present = {each.id: empty_log(each.id, each.name, each.labels) for each in (self.sessions.containers(application) if is_managed else ())}
-        for ident, log in present.items():
+        """What this host has: ``logs``, each a kept_logs.ContainerLog; ``services``, also those that were not asked for; ``unread``.
+
+        ``whole_since_ns``: it has left out lines before this time, or 0.
+        """
+        application, unread, deadline = application_of(check_workload_name(name)), {}, self._clock.monotonic() + _READ_S
+        kept = {each['id']: each for each in self.kept.of(application)}
+        present = {each.id: empty_log(each.id, each.name, each.labels) for each in self._containers(name)}
+        logs, merged, whole_since_ns = [], [], 0
+        for ident, log in {**kept, **present}.items():
+            if services and log['service'] not in services:
+                continue
+            log, has_more = kept.get(ident, log), False
             try:
-                if not services or log['service'] in services:
-                    log['lines'] = self._engine.log_lines(ident, since_ns, lines, until_ns)
-                logs[ident] = log
+                if ident in present:
+                    # Docker counts the last lines before it looks at their times.
+                    stream = self._engine.follow_log(ident, since_ns, 0 if until_ns else lines, until_ns or PRESENT)
+                    found, has_more = last_lines(stream, lines, _ANSWER_BYTES, deadline - self._clock.monotonic())
+                    log = dict(present[ident], lines=found)
+                    unread.update({'%s on %s' % (log['name'], self._host): stream.error} if stream.error else {})
             except NoSuchContainer:
                 # It was replaced just now.
-                continue
+                pass
             except EngineError as exc:
                 unread['%s on %s' % (log['name'], self._host)] = exc.message
-        wanted = [dict(each, lines=[line for line in each['lines'] if since_ns < line[0] <= (until_ns or line[0])])
-                  for each in logs.values() if not services or each['service'] in services]
-        merged = sorted((tuple(line) for each in wanted for line in each['lines']), key=lambda line: line[0])[-lines:]
-        fitting = last_within(merged, _ANSWER_BYTES)
-        return {'logs': [dict(each, lines=[line for line in each['lines'] if fitting and line[0] >= fitting[0][0]]) for each in wanted],
-                'services': sorted({each['service'] for each in (*logs.values(), *present.values())}), 'unread': unread,
-                'whole_since_ns': fitting[0][0] if 0 < len(fitting) < len(merged) else 0}
+            own = [tuple(line) for line in log['lines'] if since_ns < line[0] <= (until_ns or line[0])]
+            both = sorted(merged + own, key=lambda line: line[0])
+            merged = last_within(both, lines, _ANSWER_BYTES)
+            whole_since_ns = max(whole_since_ns, own[0][0] if has_more else 0, merged[0][0] if len(merged) < len(both) else 0)
+            logs.append(dict(log, lines=own, is_cut=log['is_cut'] and since_ns < log['lines'][0][0]))
+            logs = [dict(each, lines=[line for line in each['lines'] if line[0] >= whole_since_ns]) for each in logs]
+        return {'logs': logs, 'services': sorted({each['service'] for each in (*kept.values(), *present.values())}), 'unread': unread,
+                'whole_since_ns': whole_since_ns}
+
+    def _containers(self, name):
+        """Those of a managed workload, with their twins. Without those that have never run: their names and logs may be incomplete."""
+        application = application_of(name)
+        twins = [each for each in self._engine.helpers() if LABEL_TWIN_FOR in each.labels]
+        named = [each for each in self._engine.containers() + twins if each.state != 'created'
+                 if application_in(each.id, each.name, each.labels) == application]
+        view = self._last_pass.view
+        # The view lacks a replica that has just started, and what is arriving or being replaced.
+        if not any(application_of(each.name) == application for each in view.managed) and (
+                application in self._workloads.replicated or name in self._own_copies() or any(
+                    row.name == name and self._host in (row.owner, row.move_to) for row in view.rows.values())):
+            return named
+        return [each for each in named if is_managed(view, application, each.labels)]
 
 
 def _merged(answers, workloads):

@@ -94,11 +94,12 @@ def standing_of(workload: Mapping[str, Any], states: Mapping[str, str],
             report.health not in (STARTING, UNHEALTHY))
         return Standing(state, state, BUSY, text % workload + '. To follow it: ringfleet moves',
                         is_up)
+    if workload['change'] and (report is None or state in (EXITED, MISSING, CREATED)):
+        return Standing(state, STARTING if state == RUNNING else state, BUSY, 'is being deployed '
+                        'on %(owner)s, and may be down until that ends.' % workload)
     if state == RUNNING and report is None:
         return Standing(state, STARTING, BUSY, 'is new on %(owner)s, which has not reported on '
                         'it yet.' % workload)
-    if workload['change'] and state in (EXITED, MISSING, CREATED):
-        return Standing(state, state, BUSY, 'is being deployed on %(owner)s.' % workload)
     tone, text = _BY_STATE.get(state, (WARN, 'is %s on %%(owner)s.' % state))
     return Standing(state, state, tone, text % workload, state == RUNNING)
 
@@ -127,6 +128,6 @@ def _without_host(workload: Mapping[str, Any], state: str, pending: Pending | No
     if pending.is_going_on:
         text += 'Its failover is under way: %s.' % pending.reason
     else:
-        text += 'It does not start elsewhere: %s. %s' % (pending.reason, (
-            'Run "ringfleet unpause".' if pending.is_paused else 'Bring %(owner)s back.' % workload))
+        remedy = 'Run "ringfleet unpause".' if pending.is_paused else 'Bring %(owner)s back.'
+        text += 'It does not start elsewhere: %s. %s' % (pending.reason, remedy % workload)
     return Standing(state, *((FAILING_OVER, BUSY) if pending.under_way else (DOWN, BAD)), text)
