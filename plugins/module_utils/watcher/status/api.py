@@ -177,7 +177,9 @@ class StatusApi:
 
     @query('workload.info')
     def workload_info(self, name: str = '', prefetched: bool = True):
-        """Each workload's row, its workload_states.Standing, and why it cannot move. Workloads on this host also have their local status and masked creation request.
+        """Each workload's row, its workload_states.Standing, and why it cannot move.
+
+        Workloads on this host also have their local status and masked creation request.
 
         :param prefetched: find out which backups have the images of each workload. That takes two requests to the ring for each host.
         """
