@@ -49,7 +49,6 @@ PARSERS = {
     "module_utils/ringadmin/unit.py": "Cassandra's log",
     "module_utils/store/cassandra.py": "Cassandra",
     "module_utils/watcher/notify/host_network.py": "/etc/environment",
-    "module_utils/watcher/status/logs.py": "the times in containers' logs",
     "modules/compose.py": "Docker Compose",
     "plugin_utils/ring_reader.py": "certificates",
 }

@@ -62,7 +62,7 @@ def _option(*names, **settings):
 
 _NAME = _option('name', metavar='APPLICATION')
 _COPY = _option('copy', metavar='COPY', help='its id, as "ringfleet data" shows it')
-_SINCE = _option('--since', default='', metavar='WHEN', help='a time such as 2h, 1d or "yesterday 14:00 UTC"')
+_FROM_WHEN = _option('--since', default='', metavar='WHEN', help='a time such as 2h, 1d or "yesterday 14:00 UTC"')
 _YES = _option('--yes', action='store_true', help='do not ask')
 _DRY_RUN = _option('--dry-run', action='store_true', help='only show what would happen')
 # {command: (its function, its options)}
@@ -75,7 +75,7 @@ COMMANDS = {
     'hosts': (show.hosts, []),
     'top': (show.top, []),
     'why': (show.why, [_NAME]),
-    'logs': (show.logs, [_NAME, _option('services', nargs='*', metavar='SERVICE', help='default: all'), _SINCE,
+    'logs': (show.logs, [_NAME, _option('services', nargs='*', metavar='SERVICE', help='default: all'), _FROM_WHEN,
                          _option('--until', default='', metavar='WHEN', help='only up to this time'),
                          _option('-n', '--lines', '--tail', type=number, default=0, help='number of last lines; default: 100, or 10000 with --since'),
                          _option('-f', '--follow', action='store_true', help='go on and print new lines, also after a deployment, move or failover')]),
@@ -91,7 +91,7 @@ COMMANDS = {
         _option('--clear', action='store_true', help='confirm that its last run has ended, and end the problem about that run'),
         _option('--forget', action='store_true', help='remove a job that is no longer scheduled'),
         _option('--force', action='store_true', help='clear or forget it even if it still runs')]),
-    'events': (show.events, [_option('name', nargs='?', default='', metavar='APPLICATION'), _SINCE,
+    'events': (show.events, [_option('name', nargs='?', default='', metavar='APPLICATION'), _FROM_WHEN,
                              _option('-f', '--follow', action='store_true', help='go on and print new events')]),
     'plan': (show.plan, [_option('hosts', nargs='*', metavar='HOST')]),
     'moves': (show.moves, [_option('-a', '--all', action='store_true', help='show moves that have ended, too')]),
