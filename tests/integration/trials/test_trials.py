@@ -149,7 +149,7 @@ class TestTrials:
 
     def test_a_skipped_major_version_changes_nothing(self, app):
         output = app.refuses("DB=rflab-postgres:17 ringfleet compose up -d --try")
-        assert re.search(r"Trying .* with rflab-postgres:17 on a copy of \d+ s ago, on .*-h[23]", output)
+        assert re.search(r"Trying .* with rflab-postgres:17 on a copy of \d+ (s|min) ago, on .*-h[23]", output)
         assert "db has crashed" in output and "incompatible" in output and "The present version passes on the same copy" in output
 
     def test_an_image_that_has_moved_its_data_folder_changes_nothing(self, app):
