@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from lab import hosts as lab_hosts
 
 from bench import (
-    ambassadors, archive, balance, copies, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, git, growth,
+    ambassadors, archive, balance, commands, copies, corpus, decide, deploy, downtime, drain, failover, fencing, fleet, freezes, git, growth,
     history, large, move, proxy, release, replicas, sampling, scale, score, through, trial, wal, watcher,
 )
 
@@ -52,6 +52,7 @@ BENCHMARKS = {
     "deploy": Benchmark(deploy.run, needs_hosts=True),
     "git": Benchmark(git.run, needs_hosts=True),
     "trial": Benchmark(trial.run, needs_hosts=True),
+    "commands": Benchmark(commands.run, needs_hosts=True),
     "through": Benchmark(through.run, needs_hosts=True),
     "ambassadors": Benchmark(ambassadors.run, needs_hosts=True),
     "freezes": Benchmark(freezes.run, needs_hosts=True),

@@ -98,11 +98,12 @@ class Browser:
 
 
 @contextlib.contextmanager
-def started() -> Iterator[Browser]:
-    """A browser that can resolve no name but SITE."""
+def started(*wrapper: str) -> Iterator[Browser]:
+    """A browser that can resolve no name but SITE. ``wrapper``: a command that starts it, such as nsenter."""
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         command = ["chromium-headless-shell", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--font-render-hinting=none", "--no-proxy-server",
                    "--remote-debugging-pipe", f"--user-data-dir={profile}", f"--host-resolver-rules=MAP {SITE} 127.0.0.1, MAP * ~NOTFOUND"]
         # Chromium reads from descriptor 3 and writes to 4. It ends when they are closed.
-        with subprocess.Popen(["sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        with subprocess.Popen([*wrapper, "sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", *command],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
             yield Browser(process)
