@@ -8,7 +8,6 @@ from __future__ import annotations
 from argparse import Namespace
 
 from ..errors import OperationRefused
-from ..notation import size_text
 from ..rpc.client import Client, person
 from ..rpc.history import patient
 from ..rpc.operation_record import (
@@ -23,6 +22,7 @@ from ..rpc.operation_record import (
 )
 from ..rpc.operations import naming, wait
 from .data import Answer
+from .progress import amount
 from .tables import Table, clock
 
 _INCOMPLETE = ('The ring or the host of the application does not answer, so operations may be '
@@ -86,10 +86,7 @@ def _follow(client: Client, arguments: Namespace, found: Operation) -> Answer:
 
 
 def _details(operation: Operation) -> str:
-    parts = [operation.step or operation.message.replace('\n', ' ')]
-    if operation.total_bytes:
-        parts.append('%s of %s' % (size_text(operation.done_bytes),
-                                   size_text(operation.total_bytes)))
+    parts = [operation.step or operation.message.replace('\n', ' '), amount(operation)]
     if operation.waits_for:
         parts.append('waiting for %s' % operation.waits_for)
     return '; '.join(filter(None, parts))

@@ -23,6 +23,14 @@ _BAR = 20
 _ERASE = '\r\033[K'
 
 
+def amount(operation: Operation) -> str:
+    """The bytes that it has copied, or ''."""
+    done = size_text(operation.done_bytes)
+    if operation.total_bytes:
+        return '%s of %s' % (done, size_text(operation.total_bytes))
+    return '%s so far' % done if operation.done_bytes else ''
+
+
 class ProgressDisplay:
     """Prints a line for each step. Below it, a terminal has one line that changes; any other
     stream gets that line every few seconds.
@@ -108,7 +116,7 @@ class ProgressDisplay:
             if not self._is_terminal:
                 if now - self._written >= _AGAIN_S:
                     self.say(self._status(now))
-            elif now - self._began >= _ESTIMATE_S or self._operation.total_bytes:
+            elif now - self._began >= _ESTIMATE_S or amount(self._operation):
                 # A line that wraps cannot be erased.
                 self._write(_ERASE + self._status(now)[:self._columns() - 1])
                 self._is_drawn = True
@@ -116,17 +124,17 @@ class ProgressDisplay:
     def _status(self, now: float) -> str:
         done, total = self._operation.done_bytes, self._operation.total_bytes
         what = ' '.join(self._operation.waits_for.split())
-        if what or not total:
+        if what or not (total or done):
             return '    still waiting%s after %s' % (' for ' + what if what else '',
                                                      age(now - self._began))
-        text = '%s of %s' % (size_text(done), size_text(total))
+        text = amount(self._operation)
         seconds, sent = now - self._first[0], done - self._first[1]
         # Until then, the time has gone into comparing files.
         if seconds >= _ESTIMATE_S and sent >= min(1 << 20, total / 100) and done < total:
             text += ', %s/s, %s left' % (size_text(sent / seconds),
                                          age(max(1, (total - done) * seconds / sent)))
         width = min(_BAR, self._columns() - len('    [] ' + text) - 1) if self._is_terminal else 0
-        if width > 0:
+        if width > 0 and total:
             text = '[%s] %s' % (('#' * (width * done // total)).ljust(width, '-'), text)
         return '    ' + text
 

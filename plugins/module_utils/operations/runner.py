@@ -50,7 +50,9 @@ class _Run:
         operation, meter = self.operation, self.meter
         if meter is None or not (meter.total and operation.is_open):
             return operation
-        return operation._replace(done_bytes=min(meter.done, meter.total), total_bytes=meter.total)
+        # The total is the last measured size, and data may have grown since.
+        return operation._replace(done_bytes=meter.done,
+                                  total_bytes=meter.total if meter.done <= meter.total else 0)
 
 
 class OperationRunner:

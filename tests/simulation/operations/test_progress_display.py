@@ -13,6 +13,8 @@ import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import progress
 from ansible_collections.ringfleet.core.plugins.module_utils.cli.main import main
 from ansible_collections.ringfleet.core.plugins.module_utils.errors import HistoryError
+from ansible_collections.ringfleet.core.plugins.module_utils.operations.runner import _Run
+from ansible_collections.ringfleet.core.plugins.module_utils.operations.steps import Meter
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.client import Client
 from ansible_collections.ringfleet.core.plugins.module_utils.rpc.operation_record import Operation
 
@@ -33,6 +35,11 @@ def test_a_file_gets_plain_lines():
     copying = [BACKUP._replace(done_bytes=count * 10**7) for count in range(1, 11)]
     assert shown(io.StringIO(), copying + [Operation(step="storing it", waits_for="h2")] * 10).splitlines() == [
         "  Copying its data.", "    90.0 MB of 1.0 GB, 10.0 MB/s, 91 s left", "  Storing it.", "    still waiting for h2 after 8 s", "End."]
+
+
+def test_data_that_has_outgrown_its_measured_size_is_not_shown_as_complete():
+    copying = [_Run(BACKUP, meter=Meter(454 * 10**6, count * 10**8)).shown() for count in range(1, 11)]
+    assert shown(io.StringIO(), copying).splitlines()[1] == "    900 MB so far"
 
 
 def test_a_terminal_gets_a_bar_that_is_erased(monkeypatch):
