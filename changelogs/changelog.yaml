@@ -1541,6 +1541,7 @@ releases:
         - The wait before a copy starts did not count down on other hosts.
         - '``copies`` called a copy on a dead host usable, and a saved page lacked its
           history.'
+        - A container whose start failed in ``docker restart`` counted as stopped on purpose.
         - '``data`` names the stopped containers that a failover has left behind.'
       breaking_changes:
         - '``ps`` shows ``down`` or ``failing over`` for the applications of a failed

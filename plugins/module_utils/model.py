@@ -20,7 +20,7 @@ RELEASED = 'released'
 GIVEN_UP = -1
 # Kinds of ClusterEvents: changes of a host's state and results for workloads.
 EVENT_KINDS = ('joined', 'adopted', RELEASED, 'moved', 'effective', 'down', 'away', 'back', 'expired', 'leaving', 'drained', 'left', 'restored',
-               'deployed', 'rolled_back', 'crashed')
+               'deployed', 'rolled_back', 'crashed', 'not_moved')
 
 
 @dataclass(frozen=True)

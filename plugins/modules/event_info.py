@@ -24,7 +24,8 @@ options:
   kind:
     description: Show only events of this kind. V(lost) is the former name of V(down).
     type: str
-    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, deployed, rolled_back, crashed, lost]
+    choices: [joined, adopted, released, moved, effective, down, away, back, expired, leaving, drained, left, restored, deployed, rolled_back, crashed,
+              not_moved, lost]
 extends_documentation_fragment:
   - ringfleet.core.ringfleet
   - ringfleet.core.ringfleet.durations

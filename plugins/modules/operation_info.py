@@ -48,7 +48,8 @@ operations:
     - The open ones first, then the newest.
     - Each has C(id), C(kind), C(subject), C(host), C(began_at), C(ended_at) and C(outcome), which
       is V(open), V(done), V(failed), V(cancelled), or V(unknown) while its host is down.
-    - C(step), C(waits_for), C(done_bytes), C(total_bytes) and C(can_cancel) describe an open one. C(total_bytes) is 0 if it is unknown.
+    - C(step), C(waits_for), C(done_bytes), C(total_bytes) and C(can_cancel) describe an open one.
+      C(total_bytes) is 0 if it is unknown.
     - C(message) and C(result) describe its end.
   returned: success
   type: list

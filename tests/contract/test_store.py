@@ -301,6 +301,8 @@ def test_the_story_of_an_application_has_its_replicas_and_outlasts_the_other_eve
         store.put_event(each)
     assert (store.story(unique, 0), store.story(unique, now)) == ([old, new], [new])
     assert [each for each in store.story('', now) if unique in each.name] == [new, other]
+    store.drop_story(unique)
+    assert [each for each in store.story('', 0) if unique in each.name] == [other]
 
 
 def test_the_moves_that_a_host_has_planned_are_selected_by_time(store, unique):

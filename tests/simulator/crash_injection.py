@@ -12,7 +12,7 @@ class Crash(BaseException):
 WRITES = frozenset((
     # store
     '_cas', 'put_heartbeat', 'put_loads', 'put_placement', 'drop_placement', 'put_spec', 'put_move', 'index_move',
-    'drop_specs', 'unindex_move', 'put_event', 'put_decision',
+    'drop_specs', 'drop_story', 'unindex_move', 'put_event', 'put_decision',
     # engine
     'create', 'start', 'stop', 'remove', 'rename', 'set_restart', 'load', 'tag', 'create_network', 'remove_network', 'write_files',
     'create_volume', 'remove_volume', 'pause', 'unpause', 'remove_image',

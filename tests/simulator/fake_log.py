@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+# A line of zeros in the file, as a power failure leaves it.
+DAMAGE = "\0"
+
 
 class FakeLogStream:
     """Like engine.log_stream.LogStream. It outlives the removal of its container."""
@@ -13,13 +16,16 @@ class FakeLogStream:
         self._box, self._since_ns, self._until_ns, self.error = box, since_ns, until_ns, ""
         self._started = box["State"]["StartedAt"]
         self._next = max(0, len(box["log"]) - limit) if limit else 0
-        self.is_open = True
+        self.is_open, self.was_cut = True, False
 
     def read(self, size):
         found, log = [], self._box["log"]
         while self.is_open and size > 0 and self._next < len(log):
             at, text = log[self._next]
             self._next += 1
+            if text == DAMAGE:
+                self.close()
+                break
             if self._since_ns < at <= (self._until_ns or at):
                 found.append((at, text))
                 size -= len(text)

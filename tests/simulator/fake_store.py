@@ -164,6 +164,11 @@ class MemoryStore(Store):
     def story(self, application, since_at):
         return [each for each in self.events(since_at) if each.name and application in ('', each.name.partition('@')[0])]
 
+    def drop_story(self, application):
+        with self.tables.lock:
+            for ident in [ident for ident, each in self.tables.events.items() if each.name.partition('@')[0] == application]:
+                del self.tables.events[ident]
+
     def put_decision(self, decision):
         with self.tables.lock:
             self.tables.decisions[decision.id] = decision

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..errors import Conflict, StateRefused, UnknownWorkload
-from ..rpc.client import Client
+from ..rpc.client import Client, person
 from ..rpc.history import patient
 from . import act
 from .data import Answer
@@ -62,10 +62,10 @@ def destroy(client: Client, arguments: Namespace) -> Answer:
         return found, '\n'.join([*_section('This could not be deleted:', left),
                                  'Remove the cause, and run the command again.']), False
     try:
-        client.call('destroy.forget', name=name)
+        client.call('destroy.forget', name=name, by=person())
     except Conflict:
         # Its last host has just noted that the containers are gone.
-        client.call('destroy.forget', name=name)
+        client.call('destroy.forget', name=name, by=person())
     return found, '\n'.join([
         '%s is destroyed.' % name, *_section('This stays:', _staying(found, False))]), True
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 from .hints.message import HOSTS, WORKLOADS
 from ..model import EVENT_KINDS, ClusterEvent
 
-JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT, RESTORED, DEPLOYED, ROLLED_BACK, CRASHED = EVENT_KINDS
+(JOINED, ADOPTED, RELEASED, MOVED, EFFECTIVE, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT, RESTORED, DEPLOYED, ROLLED_BACK, CRASHED,
+ NOT_MOVED) = EVENT_KINDS
 # Events about the row of a host. All others are about the row of a workload.
 OF_HOSTS = frozenset((JOINED, DOWN, AWAY, BACK, EXPIRED, LEAVING, DRAINED, LEFT))
 
@@ -27,7 +28,7 @@ class ClusterEvents:
     def send(self, kind, name='', move='', detail=''):
         """Send an event to all hosts."""
         self._store.put_event(ClusterEvent(self._new_id(), kind, self._host, name, move, detail, self._clock.wall()))
-        if kind not in (MOVED, EFFECTIVE, DEPLOYED, ROLLED_BACK, CRASHED):
+        if kind not in (MOVED, EFFECTIVE, DEPLOYED, ROLLED_BACK, CRASHED, NOT_MOVED):
             # The end of a move is not urgent: its old host passes connections on.
             self._hint(HOSTS if kind in OF_HOSTS else WORKLOADS)
 

@@ -106,7 +106,7 @@ def _end_of(stream: bytes | bytearray, header: int) -> int:
 class LogStream:
     """Docker's answer to a request for a log. ``is_open`` until all lines are read.
 
-    ``error``: why Docker has ended it early, or ''.
+    ``error``: why Docker has ended it early, or ''. ``was_cut``: the connection has broken.
     """
 
     def __init__(self, connection: socket.socket, has_terminal: bool) -> None:
@@ -116,7 +116,7 @@ class LogStream:
         self._has_begun = False
         self._at = 0
         self.error = ''
-        self.is_open = True
+        self.is_open, self.was_cut = True, False
 
     def read(self, size: int) -> list[tuple[int, str]]:
         """The (nanoseconds, text) of the lines in the next ``size`` bytes. Does not wait for any.
@@ -127,6 +127,7 @@ class LogStream:
         if not self._has_begun:
             head, gap, body = self._buffer.partition(b'\r\n\r\n')
             if not gap:
+                self.was_cut = not self.is_open
                 return []
             if int(head.split()[1]) != HTTPStatus.OK:
                 self.close()
@@ -134,7 +135,9 @@ class LogStream:
                 raise (NoSuchContainer if is_gone else EngineError)(
                     'Docker refused: %s' % body.decode('utf-8', 'replace').strip())
             self._buffer, self._has_begun = body, True
-        return [self._line(each) for each in iter(self._next_message, None)]
+        lines = [self._line(each) for each in iter(self._next_message, None)]
+        self.was_cut = self.was_cut or bool(self._buffer) and not self.is_open
+        return lines
 
     def close(self) -> None:
         """End the request."""
@@ -150,7 +153,7 @@ class LogStream:
             except (BlockingIOError, socket.timeout):
                 break
             except OSError:
-                chunk = b''
+                chunk, self.was_cut = b'', True
             if not chunk:
                 self.close()
                 return

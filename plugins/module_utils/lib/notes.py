@@ -20,9 +20,9 @@ class Notes:
             self._notes[key] = value
 
     def drop(self, key):
-        """Remove a key, if it is there."""
+        """Remove a key, if it is there. Returns its value, or None."""
         with self._lock:
-            self._notes.pop(key, None)
+            return self._notes.pop(key, None)
 
     def get(self, key, default=None):
         """The value of a key."""

@@ -279,6 +279,9 @@ class CassandraStore(Store):
         if event.name:
             self._run(self._prepared.put_story, (application_of(event.name), *values))
 
+    def drop_story(self, application):
+        self._run(self._prepared.drop_story, (application,))
+
     def story(self, application, since_at):
         first = id_from(max(0, int(since_at) - _ID_MARGIN_MS))
         rows = self._read_rows(self._prepared.story, (application, first)) if application else self._read_rows(self._prepared.stories, (first,))

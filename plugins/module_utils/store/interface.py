@@ -259,6 +259,10 @@ class Store(ABC):
         """Events sent at or after a wall-clock millisecond, oldest first."""
 
     @abstractmethod
+    def drop_story(self, application):
+        """Delete what ``story`` returns."""
+
+    @abstractmethod
     def story(self, application, since_at):
         """The same for the events about an application and its replicas, or about all for ''. These are kept for 30 days."""
 

@@ -68,6 +68,7 @@ class Statements:
             'INSERT INTO {ks}.events (shard, hour, id, kind, host, name, move, detail, sent_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
         self.events = prepare('SELECT * FROM {ks}.events WHERE shard=? AND hour=? AND id>=?')
         self.put_story = prepare('INSERT INTO {ks}.stories (application, id, kind, host, name, move, detail, sent_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
+        self.drop_story = prepare('DELETE FROM {ks}.stories WHERE application=?')
         self.story = prepare('SELECT * FROM {ks}.stories WHERE application=? AND id>=?')
         self.stories = prepare('SELECT * FROM {ks}.stories WHERE id>=? ALLOW FILTERING')
         self.put_decision = prepare('INSERT INTO {ks}.decisions (day, %s) VALUES (?%s)' % (

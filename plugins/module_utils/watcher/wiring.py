@@ -845,13 +845,17 @@ class Watcher:
             config=self.config, host=self.host, log=self.log, records=self.records,
             starter=self.starter, stops=self.stops, store=self.store, workloads=self.workloads,
             restarted=self.load.restarted)
+        # A ring that hangs must not hold up the loop.
+        crashes = self.new_pool('crashes', 1)
         self.applications = Applications(
             self._view, self.reconciler.missing, self.sampler.health, self.clock,
             is_docker_silent=lambda: bool(self.engine_watch.silent_s()),
             explained=lambda: {*self._more_problems(), *self.runner.explained(),
                                *self.operations.subjects((DEPLOYMENT,))},
             missing_reasons=self.missing.reasons, ran=self.stops.ran, hint=self.replacements.hint,
-            on_crash=partial(self._announce, CRASHED))
+            on_crash=lambda name, text: crashes.start(
+                text, partial(self._announce, CRASHED, name, text)),
+            former=lambda: self.heartbeats.former.states)
         self.empty_starts = EmptyStarts(
             inspector=self.inspector, ledger=self.ledger, log=self.log, records=self.records,
             stops=self.stops, workloads=self.workloads)
@@ -1410,7 +1414,8 @@ class Watcher:
             kept_logs=self.logs.kept))
         register(
             DestroyApi(
-                self.peer_api.call, catalogue=self.catalogue, for_each=self.for_each,
+                self.peer_api.call, catalogue=self.catalogue, events=self.events,
+                for_each=self.for_each,
                 homes=self.homes, host=self.host, job_api=self.job_api, ledger=self.ledger,
                 lookups=self.lookups, sets=self.sets, store=self.store, timelines=self.timelines,
                 transfer=self.transfer))
@@ -1620,7 +1625,7 @@ class Watcher:
         is_known = self.last_pass.last_run_at is not None
         self.load.sample()
         self.last_hour.add(self.load.reports())
-        self.applications.update()
+        self.applications.update(is_known)
         if self.members.registered and is_known:
             self.heartbeats.share()
 

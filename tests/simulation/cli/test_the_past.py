@@ -7,7 +7,8 @@ import re
 
 import pytest
 from simulator.fake_engine import LABEL_LIFE
-from simulator.fixtures import history
+from simulator.fake_log import DAMAGE
+from simulator.fixtures import history, migration
 from simulator.fixtures.command_line import ringfleet
 from simulator.fixtures.exclusive import power_off, power_on
 from simulator.fixtures.host_down import ALWAYS, fleet_of, runs
@@ -59,6 +60,24 @@ def test_the_log_of_a_replaced_container_stays_for_a_week():
     history.skip(fleet, 7 * 86400)
     fleet.run(60)
     assert logs(fleet["h2"], "web") == ["second"]
+
+
+def test_the_log_that_an_earlier_run_has_left_open_does_not_replace_the_last_lines():
+    host = fleet_of(3)["h1"]
+    write(host, "first run")
+    host.watcher.logs.kept._open(ident := host.engine.inspect("web")["Id"])
+    host.watcher.logs.kept._opened.get(ident)[0].close()
+    write(host, "FATAL")
+    replace_web(host)
+    assert logs(host, "web") == ["first run", "FATAL"]
+
+
+def test_a_damaged_log_is_not_shown_as_whole():
+    host = fleet_of(3)["h1"]
+    for text in ("before", DAMAGE, "later", "after"):
+        write(host, text)
+    notice, line = logs(host, "web", code=1)
+    assert ("stops at a damaged place" in notice, line, logs(host, "web", "-n", "1")) == (True, "before", ["after"])
 
 
 def test_kept_logs_are_bounded():
@@ -161,6 +180,30 @@ def test_the_story_names_who_did_what_and_outlives_other_events(monkeypatch):
     assert [each.endswith("Requested by ada.") for each in details["restored"]] == [True]
     assert [each.partition(", ")[2] for each in details["moved"]] == ["because ada moved it from h1", "because h2 failed"]
     assert story(fleet["h3"], "--since", "1d") == told and story(fleet["h3"]) == []
+
+
+def test_a_failed_move_is_in_the_story_and_its_log_is_found():
+    fleet = migration.fleet_with("start-first", healthcheck={"Test": ["CMD", "false"]})
+    target = fleet["h2"]
+    target.engine.health_s = 20
+    ident = fleet["h1"].call("move.ask", name="web", target="h2")["id"]
+    fleet.run_until(lambda: any(each.name == "web" and each.state == "running" for each in target.engine.containers()))
+    write(target, "cannot reach the database")
+    fleet.run(5)
+    # Unlike the fake, Docker takes some time from the signal to the removal.
+    target.engine._emit("kill", target.engine._box("web"), signal="15")
+    fleet.run_until(migration.settled(fleet, ident))
+    fleet.run(10)
+    assert logs(fleet["h3"], "web") == ["h2 | cannot reach the database"]
+    assert [each[2][:9] for each in story(fleet["h3"], "web") if each[0] == "not_moved"] == ["h1 to h2:"]
+
+
+def test_of_a_destroyed_application_the_story_tells_only_that(monkeypatch):
+    monkeypatch.setenv("SUDO_USER", "ada")
+    fleet = fleet_of(3)
+    ringfleet(fleet["h2"], "destroy", "web", "--confirm", "web")
+    fleet.run(40)
+    assert story(fleet["h3"], "web") == [["released", "web", "ada has destroyed it"]]
 
 
 def test_a_crash_loop_is_one_event_and_a_stop_is_none():

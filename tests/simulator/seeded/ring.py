@@ -27,7 +27,7 @@ READS = {'read': 'rows', 'scan': '', 'heartbeats': 'heartbeats', 'loads': 'loads
          'planned_moves': 'decisions', 'story': ''}
 PLAIN_WRITES = {'put_heartbeat': 'heartbeats', 'put_loads': 'loads', 'put_placement': 'placements', 'drop_placement': 'placements', 'put_spec': 'specs',
                 'put_move': 'moves', 'index_move': 'moves_by_host', 'unindex_move': 'moves_by_host', 'put_event': 'events',
-                'put_decision': 'decisions', 'drop_specs': 'specs'}
+                'put_decision': 'decisions', 'drop_specs': 'specs', 'drop_story': 'events'}
 WHOLE = ''
 HEARTBEATS = 'heartbeats'
 

@@ -51,6 +51,7 @@ class Applications:
     ``hint``: what else can be done about an application, to be added to its problem.
 
     ``on_crash``: called with the application and a text.
+    ``former``: the states in the last heartbeat before this watcher has started.
 
     :param view: () to the cluster.snapshot.Snapshot of this host.
     :param missing: () to the names of the applications that Docker does not have.
@@ -61,7 +62,10 @@ class Applications:
                  health_of: Callable[[str], Health | None], clock: Any, *,
                  is_docker_silent: Callable[[], bool], explained: Callable[[], set[str]],
                  missing_reasons: Callable[[], dict[str, str]], ran: Callable[[str], bool],
-                 hint: Callable[[str], str], on_crash: Callable[[str, str], None]) -> None:
+                 hint: Callable[[str], str], on_crash: Callable[[str, str], object],
+                 former: Callable[[], dict[str, str]]) -> None:
+        self._former = former
+        self._is_known = False
         self._on_crash = on_crash
         self._is_docker_silent = is_docker_silent
         self._explained = explained
@@ -102,8 +106,8 @@ class Applications:
             self._quiet_until.put(event.id, now + _CRASH_S)
             self._on_crash(name, '%s has ended with exit code %d' % (event.name, code))
 
-    def update(self) -> None:
-        """Look at all containers that should run."""
+    def update(self, is_known: bool) -> None:
+        """Look at all containers that should run. :param is_known: the view has them all."""
         view, now = self._view(), self._clock.monotonic()
         wanted: dict[str, dict[str, str]] = {}
         conditions: dict[str, Condition] = {}
@@ -135,7 +139,7 @@ class Applications:
         self._missing_since = {
             name: self._missing_since.get(name, now) for name in self._missing()
             if view.rows[name].desired_state == WANTED}
-        self._conditions, self._wanted = conditions, wanted
+        self._conditions, self._wanted, self._is_known = conditions, wanted, is_known
         for notes in (self._exit_codes, self._quiet_until, self._signalled):
             notes.retain(conditions)
 
@@ -154,6 +158,8 @@ class Applications:
         if self._is_docker_silent():
             return {'*': UNKNOWN}
         # Those that are left out count as running.
+        if not self._is_known:
+            return {name: state for name, state in self._former().items() if name != '*'}
         return dict(sorted(self.states().items(), key=lambda each: each[1] == FINISHED)
                     [:_MOST_STATES])
 

@@ -8,7 +8,7 @@ import json
 from collections.abc import Callable
 from dataclasses import replace
 
-from ...cluster.events import MOVED, ClusterEvents
+from ...cluster.events import MOVED, NOT_MOVED, ClusterEvents
 from ...cluster.host_states import DOWN
 from ...cluster.leases.start_gate import StartGate
 from ...cluster.membership import Membership
@@ -292,6 +292,7 @@ class Source:
             failure = ''
         note = '; '.join(each for each in (move.source_note if why == 'aborted' and move.source_note else why, failure, self._keep_note(plan)) if each)
         following = send_next_best(self._store, move, plan, self._host)
+        self._events.send(NOT_MOVED, plan.name, plan.id, '%s to %s: %s' % (plan.source, plan.target, note))
         self._record.step(move, state_machine.ABORTED, '%s; continued as move %s' % (note, following) if following else note)
         self._ended(plan, state_machine.ABORTED)
         self._leave(move, plan)

@@ -468,8 +468,12 @@ class Reconciler:
             # "docker compose stop" causes no event for a container that has not started since a reboot.
             waiting = self._dependents() | {each.name for _workload, each in there.values() if self._stops.is_left_down(each.id)}
             if container is None or container.id != ident or container.state in UP or self._desired_state.write(
-                    rows, workload, (name,), waiting, (name,) if ident in self._abandoned else rows.get(workload.name, WorkloadRow('')).failed):
+                    rows, workload, (name,), waiting, (name,) if self._was_to_start(workload, ident) else rows.get(workload.name, WorkloadRow('')).failed):
                 self._stops.recorded(name)
+
+    def _was_to_start(self, workload, ident):
+        """Whether a stop was not meant to last: Compose has given up, or the start in a "docker restart" has failed, which causes no event."""
+        return ident in self._abandoned or any(each['Id'] == ident and each['State'].get('Error') for each in self._workloads.inspect(workload.id))
 
     def _may_start_again(self, workload, container, row):
         """Whether it is too early to record a stop. Compose stops a container before it replaces that, and first the services that restart with it."""

@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
+from ...cluster.events import RELEASED, ClusterEvents
 from ...cluster.host_states import DOWN, LEFT
 from ...cluster.lookups import Lookups
 from ...cluster.standby_copies import StandbyCopies, change_copies
@@ -35,11 +36,13 @@ from .remains import DELETE, LIST, check_released, rows_of
 class DestroyApi:
     """:param own: calls a method that this host offers to the others."""
 
-    def __init__(self, own: Callable[..., Any], *, catalogue: Catalogue, for_each: ForEach,
+    def __init__(self, own: Callable[..., Any], *, catalogue: Catalogue,
+                 events: ClusterEvents, for_each: ForEach,
                  homes: Homes, host: str, job_api: JobApi, ledger: Ledger, lookups: Lookups,
                  sets: Sets, store: Store, timelines: Timelines, transfer: SshTransfer) -> None:
         self._own = own
         self._catalogue = catalogue
+        self._events = events
         self._for_each = for_each
         self._homes = homes
         self._host = host
@@ -88,7 +91,7 @@ class DestroyApi:
         return {}
 
     @method('destroy.forget')
-    def forget(self, name: str) -> dict[str, Any]:
+    def forget(self, name: str, by: str) -> dict[str, Any]:
         """Delete what the ring has. Last, because the hosts find the rest by it."""
         rows = rows_of(self._store, check_workload_name(name))
         check_released(rows)
@@ -103,6 +106,8 @@ class DestroyApi:
         for row in rows:
             # Rows are never deleted, because their epoch must not begin again.
             self._store.swap(row, WorkloadRow(row.name, epoch=row.epoch, revision=row.revision))
+        self._store.drop_story(name)
+        self._events.send(RELEASED, name, detail='%s has destroyed it' % by)
         return {}
 
     def _jobs(self, name: str) -> list[str]:

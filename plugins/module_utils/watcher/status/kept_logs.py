@@ -107,10 +107,9 @@ class KeptLogs:
         for ident in stopped.keys() - self._stopped:
             self._start('die', ident, stopped[ident].name, stopped[ident].labels)
         self._stopped = set(stopped)
-        for ident, (stream, since) in self._opened.all().items():
+        for ident, (_stream, since) in self._opened.all().items():
             if self._clock.monotonic() - since > _OPEN_S:
-                self._opened.drop(ident)
-                stream.close()
+                self._close(ident)
         for name, at in self._oldest.entries().items():
             if self._clock.wall() - at > KEPT_MS:
                 self._jobs.start('expire ' + name, partial(self._change, name, None))
@@ -138,23 +137,31 @@ class KeptLogs:
             self._log.warning('the log of %s may not be kept: %s', name, exc)
 
     def _open(self, ident: str) -> None:
-        if self._opened.get(ident) is None and len(self._opened.all()) < _MOST_OPEN:
+        if len(self._opened.all().keys() - {ident}) < _MOST_OPEN:
             try:
                 stream = self._engine.follow_log(ident, 0, _LINES + 1)
+                # That of an earlier signal may have ended with an earlier run.
+                self._close(ident)
                 self._opened.put(ident, (stream, self._clock.monotonic()))
             except EngineError as exc:
                 self._log.debug('the log of %s cannot be opened: %s', ident[:12], exc)
 
+    def _close(self, ident: str) -> None:
+        if opened := self._opened.drop(ident):
+            opened[0].close()
+
     def _keep(self, application: str, log: ContainerLog) -> None:
-        stream, _at = self._opened.get(log['id'], (None, 0.0))
-        self._opened.drop(log['id'])
-        try:
-            log['lines'], log['is_cut'] = last_lines(
-                stream or self._engine.follow_log(log['id'], 0, _LINES + 1, PRESENT),
-                _LINES, _CONTAINER_BYTES, _READ_S)
-        except EngineError as exc:
-            # It was removed too soon, or its logging driver keeps nothing.
-            self._log.debug('the log of %s is not kept: %s', log['name'], exc)
+        # The opened one comes second: it does not end if the container already runs again.
+        for source in (lambda: self._engine.follow_log(log['id'], 0, _LINES + 1, PRESENT),
+                       lambda: (self._opened.drop(log['id']) or [None])[0]):
+            try:
+                if not log['lines'] and (stream := source()):
+                    log['lines'], log['is_cut'] = last_lines(
+                        stream, _LINES, _CONTAINER_BYTES, _READ_S)
+            except EngineError as exc:
+                # It was removed too soon, or its logging driver keeps nothing.
+                self._log.debug('the log of %s cannot be read: %s', log['name'], exc)
+        self._close(log['id'])
         if log['lines']:
             self._change(application, log)
 

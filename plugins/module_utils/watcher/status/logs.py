@@ -163,11 +163,9 @@ class Logs:
             log, has_more = kept.get(ident, log), False
             try:
                 if ident in present:
-                    # Docker counts the last lines before it looks at their times.
-                    stream = self._engine.follow_log(ident, since_ns, 0 if until_ns else lines, until_ns or PRESENT)
-                    found, has_more = last_lines(stream, lines, _ANSWER_BYTES, deadline - self._clock.monotonic())
+                    found, has_more, error = self._lines(ident, lines, since_ns, until_ns, deadline)
                     log = dict(present[ident], lines=found)
-                    unread.update({'%s on %s' % (log['name'], self._host): stream.error} if stream.error else {})
+                    unread.update({'%s on %s' % (log['name'], self._host): error} if error else {})
             except NoSuchContainer:
                 # It was replaced just now.
                 pass
@@ -181,6 +179,21 @@ class Logs:
             logs = [dict(each, lines=[line for line in each['lines'] if line[0] >= whole_since_ns]) for each in logs]
         return {'logs': logs, 'services': sorted({each['service'] for each in (*kept.values(), *present.values())}), 'unread': unread,
                 'whole_since_ns': whole_since_ns}
+
+    def _lines(self, ident, count, since_ns, until_ns, deadline):
+        """(the last lines that Docker has, whether there are earlier ones, why later ones are missing or '')."""
+        def read(tail):
+            stream = self._engine.follow_log(ident, since_ns, tail, until_ns or PRESENT)
+            return stream, *last_lines(stream, count, _ANSWER_BYTES, deadline - self._clock.monotonic())
+
+        # A power failure can leave zeros in the file. Docker 27.5 and later end a read there without an error.
+        newest = [] if until_ns else read(1)[1]
+        # Docker counts the last lines before it looks at their times.
+        stream, found, has_more = read(0 if until_ns else count)
+        if stream.error or stream.was_cut:
+            return found, has_more, stream.error or 'Docker has ended its answer early'
+        is_damaged = newest and newest[-1][0] > max((at for at, _text in found), default=0)
+        return found, has_more, 'Docker stops at a damaged place in this log. To see what follows it, ask for fewer lines' if is_damaged else ''
 
     def _containers(self, name):
         """Those of a managed workload, with their twins. Without those that have never run: their names and logs may be incomplete."""

@@ -9,7 +9,7 @@ from argparse import Namespace
 
 import pytest
 from ansible_collections.ringfleet.core.plugins.module_utils.cli import show
-from ansible_collections.ringfleet.core.plugins.module_utils.errors import RingfleetError
+from ansible_collections.ringfleet.core.plugins.module_utils.errors import EngineError, RingfleetError
 from simulator.engine_socket import start_docker, stop_docker
 from simulator.fake_engine import LABEL_LIFE
 from simulator.fixtures import history
@@ -108,6 +108,27 @@ def test_a_container_that_nothing_restarts_is_no_work_under_way():
     fleet.run(35)
     text = ringfleet(fleet["h2"], "status", code=1)
     assert text.startswith("Not up: once (exited).") and "UNDER WAY" not in text
+
+
+def test_a_restarted_watcher_does_not_make_an_ended_container_green():
+    fleet = fleet_of(3)
+    fleet["h1"].engine.run("once", "web:1", dict(MANAGED, **{LABEL_LIFE: "20"}))
+    fleet.run(35)
+    fleet["h1"].boot()
+    for _look in range(20):
+        fleet.run(0.5)
+        assert not any(host.call("fleet.status")["is_well"] for host in fleet.hosts.values())
+
+
+def test_a_container_whose_restart_has_failed_is_not_stopped_on_purpose():
+    fleet = fleet_of(3)
+    engine = fleet["h1"].engine
+    engine.refuses_start = {"web"}
+    engine.stop("web", 1)
+    with pytest.raises(EngineError):
+        engine.start("web")
+    fleet.run(120)
+    assert not fleet["h2"].call("fleet.status")["is_well"]
 
 
 def test_a_hung_loop_makes_the_state_unknown():
