@@ -135,6 +135,8 @@ def test_an_application_is_scaled(fleet, do):
     code, text = do('scale', 'web', '3')
     assert (code, text.splitlines()[-4:-2]) == (0, ['Application web: 3 of 3 replicas are healthy.', '    web@h1: healthy'])
     assert 'web@h3: healthy' in do('why', 'web')[1]
+    # Until its host has reported its load, a replica is shown as new.
+    fleet.run(6)
     assert 'runs on h3' in do('why', 'web@h3')[1]
     assert do('ps')[1].splitlines()[-1] == 'web: 3 of 3 replicas are healthy'
     assert do('scale', 'web', '4')[0] == 1

@@ -25,6 +25,8 @@ NOT_RUN.update(('backup', 'restore', 'rollback', 'password --offsite'))
 NOT_RUN.add('operations --wait')
 # tests/simulation/jobs/ and test_following_logs.py run these.
 NOT_RUN.update(('once', 'jobs nightly-dump', 'logs shop -f'))
+# It needs a project with services. test_the_past.py runs it.
+NOT_RUN.add('logs shop db')
 # They need a copy. tests/simulation/runner/restore/test_part_and_staging.py runs them.
 NOT_RUN.update(('logs stage', 'destroy stage', 'destroy shop-then'))
 # This one needs an application that has replaced another one.

@@ -32,6 +32,7 @@ def why(fleet, name="web"):
 def test_it_tells_where_an_application_runs_and_why_there(fleet):
     assert why(fleet)[:2] == ["Application web runs on h1.", "It is there because it was deployed there."]
     ringfleet(fleet["h3"], "move", "web", "h2")
+    fleet.run(6)
     lines = why(fleet)
     assert lines[0] == "Application web runs on h2." and lines[1].endswith(" moved it from h1.")
     assert "On h1 it is running." not in lines
