@@ -141,10 +141,10 @@ class Logs:
                  *(host for plan in plans if plan for host in (plan.source, plan.target))}
         return sorted(row.host for row in self._members.hosts() if row.host in found and row.state != LEFT)
 
-    def _on(self, host, method_name, /, **params):
-        row = self._members.of(host)
+    def _on(self, other, method_name, /, **params):
+        row = self._members.of(other)
         if row is None or row.state not in MEMBERS:
-            raise EngineError('Host %s is down' % host)
+            raise EngineError('Host %s is down' % other)
         return self._transfer.call(row, method_name, limit_s=_ANSWER_S, **params)
 
     @method('logs.read')

@@ -143,11 +143,11 @@ def test_the_configuration_of_ssh_is_not_read(transfer, program):
 
 
 def test_a_connection_is_shared_until_new_ones_are_asked_for(transfer, program):
-    runs = program('ssh', '')
+    runs = program('ssh', '''echo '{"jsonrpc": "2.0", "id": 1, "result": {}}' ''')
     for _drill in range(2):
         transfer.reconnect()
-        transfer.sync(TARGET, 'a-move-id')
-        transfer.sync(TARGET, 'a-move-id')
+        transfer.call(TARGET, 'logs.read')
+        transfer.call(TARGET, 'logs.read')
     paths = [word for each in runs() for word in each.split() if word.startswith('ControlPath=')]
     assert paths[0] == paths[1] != paths[2] == paths[3]
 

@@ -132,7 +132,7 @@ def test_clients_of_the_old_copy_may_finish_before_it_is_removed(ring, h1):
     move.source()
     h1.others.mesh.wait_for_clients.assert_called_once_with(move.plan.instance, 10.0)
     assert (policies, h1.states(), ring.store.placements('h1'), ring.store.open_moves('h1')) == (['no'], {}, [], {})
-    h1.others.events.send.assert_called_once_with('moved', 'web', move.id, 'h1 to h2')
+    h1.others.events.send.assert_called_once_with('moved', 'web', move.id, 'h1 to h2, because unknown moved it from h1')
     h1.others.ended.assert_called_once_with(move.plan, 'done')
 
 
