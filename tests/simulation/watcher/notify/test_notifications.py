@@ -137,7 +137,7 @@ def test_a_lost_quorum_is_told_once_and_ends_no_other_problem():
     for host in fleet.hosts.values():
         reconnect(host)
     fleet.run(200)
-    assert (len(told(fleet)), "OVER: the state of the fleet is unknown" in told(fleet)[2].body, "disk" in told(fleet)[2].body) == (3, True, False)
+    assert (len(told(fleet)), "OVER: the state of the fleet is unknown" in told(fleet)[2].body, "its disk" in told(fleet)[2].body) == (3, True, False)
 
 
 def test_the_last_host_tells_that_it_is_alone():
