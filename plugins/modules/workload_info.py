@@ -68,6 +68,26 @@ workloads:
         - V(restarting), V(exited), V(unhealthy), V(paused), V(created) or V(missing) if it should run and does not, or V(unknown) if its host
           or Docker is silent.
       type: str
+    shown_state:
+      description: The state that C(ringfleet ps) shows. If its host has failed, that is V(down) or V(failing over).
+      type: str
+      version_added: 2.4.0
+    is_up:
+      description: Whether it is known to run, and no health check fails or has yet to pass.
+      type: bool
+      version_added: 2.4.0
+    tone:
+      description: Its colour on the page, V(good), V(busy), V(idle), V(warn) or V(bad).
+      type: str
+      version_added: 2.4.0
+    text:
+      description: Its state in words, which follow its name.
+      type: str
+      version_added: 2.4.0
+    has_data:
+      description: Whether its host has reported data for it.
+      type: bool
+      version_added: 2.4.0
     stopped:
       description: Names of its containers that their user stopped while others run, or that stay down by their restart policy.
       type: list

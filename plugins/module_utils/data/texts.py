@@ -108,8 +108,8 @@ def left_behind(name: str, entry: Entry) -> list[Problem]:
         text += '. Its container %s had last saved at %s' % (container, time_of(at))
     if silent := sorted({name for each in hosts for name in entry.replay_of(each).silent}):
         text += '. %s did not answer then, and may have a longer log' % ' and '.join(silent)
-    remedy = ('If the disk has survived, "ringfleet data" on %s shows that data when the host is '
-              'back. Once you have it, or if it is lost, run: ringfleet accept-data %s'
+    remedy = ('If the disk has survived, "ringfleet data" on %s will show it. '
+              'Once you have it, or if it is lost, run: ringfleet accept-data %s'
               % (' and '.join(hosts), name))
     return [Problem(kinds.DATA_LEFT_BEHIND, text, remedy, name, peers=hosts), *(
         Problem(kinds.REPLAY_FAILED, 'application %s has started from its plain copy. %s' % (

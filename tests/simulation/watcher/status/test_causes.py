@@ -160,7 +160,7 @@ def test_all_is_not_well_after_a_broken_deployment_nor_during_its_rollback():
     fleet.run(60)
     history.deploy(fleet["h1"], "broken:1")
     fleet.run(40)
-    assert "UNDER WAY: host h1: application shop is unhealthy" in ringfleet(fleet["h3"], "status")
+    assert "UNDER WAY: host h1: application shop is unhealthy" in ringfleet(fleet["h3"], "status", code=1)
     fleet["h1"].engine.health_s = 1000
     history.begin(fleet, rollback=True)
     fleet.run(20)
