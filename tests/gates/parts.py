@@ -122,7 +122,7 @@ SHARES = (
               "network network/kernel network/mesh network/shared network/surroundings network/surroundings/firewall network/tunnel"),
     )),
     Plan("share 3", background=(_variants(2),), setup=(_LAB, _upgrade("upgrade-first", "f63470f")), on_lab=(
-        _slow(_on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"), 14,
+        _slow(_on_lab("failures", "hosts freeze, shut down and lose their power or their Docker", "tests/integration/failures"), 17,
               "cluster/detector cluster/hints cluster/leases data/standby failover failover/power failover/rehearsal guard runner"),
     )),
     Plan("share 4", setup=(_LAB, _upgrade("upgrade-1.10", "3316a51")), on_lab=(

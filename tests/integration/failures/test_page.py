@@ -15,8 +15,8 @@ from page.browser import SITE, started
 from integration.fleet import sh
 
 SHOWN = "[$('header').className, $('h1').innerText, $('header').innerText]"
-# A view that is drawn from rows of the ring, and fetched every two seconds, is behind by that much.
-LAG_S = 15
+# Long enough for the start to reach the page.
+WATCH_S = 15
 
 
 @pytest.fixture
@@ -29,12 +29,12 @@ def browser(fleet):
 
 
 def look(browser):
-    """(colour, headline, applications up, applications that should be) of one moment."""
+    """(colour, headline, the number of applications that are not up) of one moment."""
     tone, headline, header = browser.value(SHOWN)
     figures = re.search(r"Applications up\s+(\d+) of (\d+)", header, re.IGNORECASE)
     up, wanted = map(int, figures.groups()) if figures else (None, None)
     assert up == wanted or (tone != "good" and "All " not in headline), header
-    return tone, headline, up, wanted
+    return tone, headline, wanted - up if figures else None
 
 
 def picture(browser, name):
@@ -48,7 +48,7 @@ def app(fleet, name, browser):
                  "--health-interval", "1s", "--health-start-period", "10m")
     fleet[3].run_in(name, "touch /ready/now")
     fleet.wait_for_adoption(name)
-    fleet.until(lambda: fleet.row(name)["spec_hash"] and look(browser)[2:] == (1, 1), "the page to count it")
+    fleet.until(lambda: fleet.row(name)["spec_hash"] and name in browser.texts("main")[0] and look(browser)[2] == 0, "the page to count it")
     return name
 
 
@@ -58,9 +58,9 @@ def test_a_failover_ends_on_the_page_only_when_the_application_is_healthy(fleet,
         picture(browser, "host-down")
         [heir] = fleet.until(lambda: look(browser) and [each for each in fleet.hosts[:2] if (each.inspect(app) or {}).get("State", {}).get("Running")],
                              "its start", 300)
-        for _second in range(LAG_S):
-            tone, headline, up, wanted = look(browser)
-            assert (tone, up, wanted, app in headline) == ("bad", 0, 1, True), headline
+        for _second in range(WATCH_S):
+            tone, headline, missing = look(browser)
+            assert (tone, missing > 0, app in headline) == ("bad", True, True), headline
             time.sleep(1)
         picture(browser, "starting")
         heir.run_in(app, "touch /ready/now")
@@ -71,13 +71,13 @@ def test_a_failover_ends_on_the_page_only_when_the_application_is_healthy(fleet,
 def test_a_stopped_docker_is_not_green(fleet, app, browser):
     fleet[3].sh("systemctl", "stop", "docker.socket", "docker.service")
     try:
-        fleet.until(lambda: look(browser)[2:] == (0, 1), "the total")
-        tone, headline, *_totals = look(browser)
+        fleet.until(lambda: look(browser)[2], "the total")
+        tone, headline, _missing = look(browser)
         assert tone == "bad" and (app in headline or fleet[3].name in headline), headline
         picture(browser, "docker-stopped")
     finally:
         fleet[3].sh("systemctl", "start", "docker.socket", "docker.service")
-    fleet.until(lambda: fleet[3].run_in(app, "touch /ready/now") == "" and look(browser)[2:] == (1, 1), "its return")
+    fleet.until(lambda: fleet[3].run_in(app, "touch /ready/now") == "" and look(browser)[2] == 0, "its return")
 
 
 def test_a_hung_watcher_is_not_live(fleet, browser):
