@@ -72,7 +72,8 @@ def _grow(hosts, stem, names, applications, points, size_mb):
     while len(names) < applications:
         name, host = f"{stem}-{len(names)}", hosts[len(names) % len(hosts)]
         services = {f"web{number}": {"image": fleet.IMAGE, "init": True, "restart": "unless-stopped"} for number in range(random.randint(1, 3))}
-        services["web0"].update(volumes=["data:/data"], ports=[f"{19000 + len(names)}:80"], labels={"ringfleet.managed": "true"})
+        services["web0"].update(volumes=["data:/data"], ports=[f"{19000 + len(names)}:80"],
+                                labels={"ringfleet.managed": "true", "ringfleet.standby": "5m"})
         fleet.on(host, "sh", "-ec", f"mkdir /srv/{name}; cd /srv/{name}; echo '{json.dumps({'volumes': {'data': {}}, 'services': services})}' > compose.yaml;"
                                     "docker compose up -d")
         names.append(name)
