@@ -157,9 +157,9 @@ class Applications:
         """The same for the heartbeat, limited in number. ``*`` stands for all applications."""
         if self._is_docker_silent():
             return {'*': UNKNOWN}
-        # Those that are left out count as running.
         if not self._is_known:
             return {name: state for name, state in self._former().items() if name != '*'}
+        # Those that are left out count as running.
         return dict(sorted(self.states().items(), key=lambda each: each[1] == FINISHED)
                     [:_MOST_STATES])
 

@@ -16,7 +16,7 @@ from typing import Any, TypedDict
 from ...cluster.last_pass import LastPass
 from ...cluster.snapshot import Snapshot
 from ...engine.interface import Engine, Event
-from ...engine.log_stream import PRESENT, Line, last_lines, size_of
+from ...engine.log_stream import PRESENT, Line, LogStream, last_lines, size_of
 from ...errors import EngineError, FilesError
 from ...lib.clock import Clock
 from ...lib.files.record import Record, RecordFiles
@@ -151,19 +151,22 @@ class KeptLogs:
             opened[0].close()
 
     def _keep(self, application: str, log: ContainerLog) -> None:
-        # The opened one comes second: it does not end if the container already runs again.
-        for source in (lambda: self._engine.follow_log(log['id'], 0, _LINES + 1, PRESENT),
-                       lambda: (self._opened.drop(log['id']) or [None])[0]):
-            try:
-                if not log['lines'] and (stream := source()):
-                    log['lines'], log['is_cut'] = last_lines(
-                        stream, _LINES, _CONTAINER_BYTES, _READ_S)
-            except EngineError as exc:
-                # It was removed too soon, or its logging driver keeps nothing.
-                self._log.debug('the log of %s cannot be read: %s', log['name'], exc)
+        self._fill(log)
+        # The opened stream comes second: it does not end if the container already runs again.
+        if not log['lines'] and (opened := self._opened.drop(log['id'])):
+            self._fill(log, opened[0])
         self._close(log['id'])
         if log['lines']:
             self._change(application, log)
+
+    def _fill(self, log: ContainerLog, stream: LogStream | None = None) -> None:
+        try:
+            log['lines'], log['is_cut'] = last_lines(
+                stream or self._engine.follow_log(log['id'], 0, _LINES + 1, PRESENT),
+                _LINES, _CONTAINER_BYTES, _READ_S)
+        except EngineError as exc:
+            # It was removed too soon, or its logging driver keeps nothing.
+            self._log.debug('the log of %s cannot be read: %s', log['name'], exc)
 
     def _change(self, application: str, new: ContainerLog | None) -> None:
         now = self._clock.wall()

@@ -23,7 +23,7 @@ from ...model import RELEASED, RUNNING, STOPPED, LoadReport
 
 MOVING, FAILING_OVER = 'moving', 'failing over'
 # From the worst to the best. IDLE: it is not meant to run.
-TONES = BAD, WARN, BUSY, GOOD, IDLE = 'bad', 'warn', 'busy', 'good', 'idle'
+BAD, WARN, BUSY, GOOD, IDLE = 'bad', 'warn', 'busy', 'good', 'idle'
 _LOGS = ' To find out why: ringfleet logs %(name)s'
 _BY_STATE = {
     RUNNING: (GOOD, 'runs on %(owner)s.'),
